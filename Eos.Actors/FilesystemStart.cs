@@ -33,7 +33,8 @@ internal static class FilesystemStart
         var meter = new FilesystemMeter { Throttle = ThrottleOf(system, disk) };
         var config = system.Settings.Config;
         var endpoints = new Settings(config, "eos.http");
-        identity = identity with { IsEncrypted = endpoints.Flag("encrypt-contents") };
+        var isEncrypted = endpoints.Flag("encrypt-contents") || endpoints.Flag("ssl.automatic");
+        identity = identity with { IsEncrypted = isEncrypted };
         var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
         var packed = disk is FolderDisk folder ? WithPacks(folder, handles, identity.Id, settings) : null;
         disk = packed ?? disk;

@@ -26,6 +26,7 @@ internal static class ClientProgram
             Names.OfThisMachine
         )
         {
+            UsesAccounts = true,
             Directory = WorkingDirectory.Load(WorkingDirectory.File),
         };
         Console.CancelKeyPress += (_, e) =>

@@ -26,6 +26,7 @@ public static class CommandService
         // not disposed: the connection is the node's
         var session = new Session(terminal, _ => longTimeoutClient, Names.OfThisMachine)
         {
+            UsesAccounts = true,
             Standing = new GlobalOptions
             {
                 Batch = true,

@@ -62,6 +62,8 @@ internal static class Connection
 
     private static GatewayLink LinkOf(GlobalOptions options, Action<string> notices)
     {
+        if (options.Login is { } login)
+            return HttpLink.ForLogin(options.Urls, login.ReadAuthority(), notices);
         if (options.Sockets.Count == 0 && options.Urls.Count > 0)
             return HttpLink.To(options.Urls, CertificatesOf(options), notices);
         if (options.Sockets.Count == 0)
@@ -86,7 +88,8 @@ internal static class Connection
         {
             throw new EosException(
                 Errno.Invalid,
-                $"X509_USER_CERT and X509_USER_KEY must name a certificate and its key in PEM, without a password: {e.Message}"
+                $"X509_USER_CERT and X509_USER_KEY must name a certificate and its key in PEM, "
+                    + $"without a password: {e.Message}"
             );
         }
     }

@@ -20,7 +20,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
 
     private static readonly (string Role, string Key, string Bind)[] Ports =
     [
-        ("", NodeSetup.PortKey, NodeConfig.HostKey),
+        ("", NodeSetup.PortKey, NodeConfig.RemotingBindKey),
         (EosNode.Mgm, "eos.http.mgm-port", "eos.http.bind"),
         (EosNode.Fst, "eos.http.fst-port", "eos.http.bind"),
         (EosNode.Mgm, "eos.root.port", "eos.http.bind"),
@@ -42,10 +42,13 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
 
         var record = NodeRecord.Read(options.Data);
         var given = NodeConfig.Remembered(options);
-        var config = given.SafeWithFallback($"{NodeSetup.PortKey} = 2552").SafeWithFallback(Settings.Reference);
+        var config = given
+            .SafeWithFallback(NodeConfig.Listening(given))
+            .SafeWithFallback($"{NodeSetup.PortKey} = 2552")
+            .SafeWithFallback(Settings.Reference);
         Test("settings", () => CheckSettings(record, config));
         Test("data", CheckData);
-        await CheckPortsAsync(config, isOpen: given.HasPath(NodeConfig.HostKey), record);
+        await CheckPortsAsync(config, record);
         foreach (var disk in record.Disks.Where(disk => !disk.IsRemoved))
             Test("disk", () => CheckKnown(disk));
         var disks = NodeSetup.NewDisks(options, record);
@@ -65,7 +68,11 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         if (options.Token is null)
             NodeSetup.CheckIdentity(NodeConfig.Given(options), record, options.Data);
         if (HttpSettings.From(new Settings(config, "eos.http")) is { Tls: { } tls } http)
-            HttpTls.CreateOptions(tls, HttpTls.CreateUsers(http, NullLogger.Instance));
+        {
+            HttpTls.CreateUsers(http, NullLogger.Instance);
+            if (!http.HasOwnAuthority || tls.CertificatePath.Length > 0)
+                _ = new ServerCertificate(tls, SystemClock.Instance, NullLogger.Instance);
+        }
         return "all keys are known, and all values in range";
     }
 
@@ -93,15 +100,14 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         }
     }
 
-    private async Task CheckPortsAsync(Config config, bool isOpen, NodeRecord record)
+    private async Task CheckPortsAsync(Config config, NodeRecord record)
     {
         var roles = options.HasRoles || record.Roles.IsEmpty ? options.Roles : record.Roles;
-        var given = NodeConfig.Given(options);
         var wanted = Ports.Where(port => !IsRunning && (port.Role.Length == 0 || roles.Contains(port.Role)));
         var listeners = new List<TcpListener>();
-        foreach (var (role, key, bind) in wanted.Where(port => config.GetInt(port.Key) != 0))
+        foreach (var (_, key, bind) in wanted.Where(port => config.GetInt(port.Key) != 0))
         {
-            var host = role.Length > 0 && isOpen && !given.HasPath(bind) ? "0.0.0.0" : config.GetString(bind);
+            var host = config.GetString(bind);
             var port = config.GetInt(key);
             try
             {

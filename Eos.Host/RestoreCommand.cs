@@ -32,7 +32,8 @@ public static class RestoreCommand
 
     /// <summary>For a node that has run, under the address that it had. Its member's files are put aside.</summary>
     /// <exception cref="EosException">It can't be done.</exception>
-    internal static Task<string> ReplaceAsync(string from, string data, string cluster)
+    /// <param name="newHost">The name that the node has from now on; null: it keeps its own.</param>
+    internal static async Task<string> ReplaceAsync(string from, string data, string cluster, string? newHost)
     {
         var record = NodeRecord.Read(data);
         var member =
@@ -40,8 +41,10 @@ public static class RestoreCommand
                 ? $"{host}:{record.Settings.GetValueOrDefault(NodeSetup.PortKey, "2552")}"
                 : FolderFiles.LastPlace(data)
                     ?? throw new EosException(Errno.Invalid, $"the node in {data} has no address yet");
+        if (newHost is not null)
+            member = (newHost = HostOptions.HostOf(newHost)) + member[member.LastIndexOf(':')..];
         var options = new HostOptions(data, "", [], [member], null, [$"{NodeSetup.ClusterKey}={cluster}"]);
-        return RunAsync(from, options, member, replaces: true);
+        return await RunAsync(from, options with { Host = newHost }, member, replaces: true);
     }
 
     private static async Task<string> RunAsync(string from, HostOptions options, string member, bool replaces)
@@ -77,7 +80,9 @@ public static class RestoreCommand
                     Token = null,
                     Members = [],
                     Roles = record.Roles.IsEmpty ? [] : [.. record.Roles.Union([EosNode.Qdb])],
-                    Settings = record.Settings.SetItem(NodeSetup.ClusterKey, settings.Qdb.Cluster),
+                    Settings = (
+                        options.Host is { } host ? record.Settings.SetItem(NodeConfig.HostKey, host) : record.Settings
+                    ).SetItem(NodeSetup.ClusterKey, settings.Qdb.Cluster),
                 }
             );
         if (replaces)

@@ -68,6 +68,11 @@ internal static class ServerCommand
         using var stop = new CancellationTokenSource();
         using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            Http.ServerCertificate.ReloadAll();
+        });
         var node = new Node(options, folder);
         using var trimmer = MemoryTrimmer.Start(node.TrimAfter);
         using var traces = TraceExport.Start(node.Traces, options.Name);

@@ -172,11 +172,23 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var now = node.Stored.Attributes;
         var isLink = node.Stored.Kind == EntryKind.Link;
         if (wanted.Over(node.Stored).Attributes.Owner != now.Owner)
-            await AskAsync((head, path) => new ChangeOwner(head, path, $"{wanted.Uid}", $"{wanted.Gid}", isLink));
+            await AskAsync(
+                (head, path) =>
+                    new ChangeOwner(
+                        head,
+                        path,
+                        $"{parts.Nodes.Ids.StoredUid(wanted.Uid)}",
+                        $"{parts.Nodes.Ids.StoredGid(wanted.Gid)}",
+                        isLink
+                    )
+            );
         if (wanted.Mode is { } mode && !isLink)
         {
             var bits = (mode & Node.PermissionBits) | ((now.Mode & Inherits) == 0 ? NoInheritance : 0);
-            await AskAsync((head, path) => new ChangeMode(head, path, bits) { SetIds = mode & Api.SetIds.Both });
+            await AskAsync(
+                (head, path) =>
+                    new ChangeMode(head, path, bits) { SetIds = (mode & Api.SetIds.Both) | Api.SetIds.Exact }
+            );
         }
 
         if ((wanted.Accessed ?? wanted.Modified) is not null)

@@ -23,6 +23,11 @@ internal sealed class ExtendedRequests(MountParts parts)
     {
         var room = request.U32();
         var key = request.Skip(4).Name();
+        if (AclAttributes.KeyOf(key) is { } stored)
+        {
+            Answer(request, room, AclAttributes.Encode(await FindAclAsync(request, stored) ?? throw Missing(key)));
+            return;
+        }
         var value = key.StartsWith("eos.", StringComparison.Ordinal)
             ? await DescribeAsync(request, key)
             : await FindAsync(request, key);
@@ -32,9 +37,12 @@ internal sealed class ExtendedRequests(MountParts parts)
     /// <summary>Programs that copy attributes must not copy rules, locks and the settings of buckets.</summary>
     public async Task ListAsync(FuseRequest request)
     {
-        var keys = (await ReadAsync(request)).Keys.Where(key =>
-            key.StartsWith("user.", StringComparison.Ordinal) && !ObjectAttributes.IsBucketSetting(key)
-        );
+        var keys = (await ReadAsync(request))
+            .Keys.Where(key =>
+                PosixAcl.IsKey(key)
+                || (key.StartsWith("user.", StringComparison.Ordinal) && !ObjectAttributes.IsBucketSetting(key))
+            )
+            .Select(key => AclAttributes.NameOf(key) ?? key);
         Answer(request, request.U32(), Encoding.UTF8.GetBytes(string.Concat(keys.Select(key => key + '\0'))));
     }
 
@@ -43,7 +51,16 @@ internal sealed class ExtendedRequests(MountParts parts)
         var size = (int)request.U32();
         var flags = request.U32();
         var key = request.Name();
-        var value = Encode(request.Take(size).Span);
+        var bytes = request.Take(size);
+        var value = Encode(bytes.Span);
+        if (AclAttributes.KeyOf(key) is { } stored)
+        {
+            var acl = AclAttributes.Decode(bytes.Span);
+            // Programs then use chmod, which is all that they have asked for.
+            if (stored == PosixAcl.AccessKey && !acl.IsExtended && await FindAclAsync(request, stored) is null)
+                throw new EosException(Errno.NotSupported, "the mode says it all");
+            (key, value) = (stored, $"{acl}");
+        }
         var path = await PathToChangeAsync(request, key);
         if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
             throw Missing(key);
@@ -55,11 +72,19 @@ internal sealed class ExtendedRequests(MountParts parts)
             (flags & OnlyNew) != 0
         ));
         await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
+        if (PosixAcl.IsKey(key))
+        {
+            await parts.Finder.LocateAsync(parts.Nodes[request.Node], request.Caller);
+            parts.Channel.ExpireAttributes(request.Node);
+        }
     }
 
     public async Task RemoveAsync(FuseRequest request)
     {
-        var key = request.Name();
+        var name = request.Name();
+        var key = AclAttributes.KeyOf(name) ?? name;
+        if (key != name && await FindAclAsync(request, key) is null)
+            return;
         var path = await PathToChangeAsync(request, key);
         var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
             head,
@@ -103,6 +128,15 @@ internal sealed class ExtendedRequests(MountParts parts)
         return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
             ? parts.Finder.LocateAsync(node, request.Caller)
             : throw new EosException(Errno.NotSupported, $"'{key}' can't be stored");
+    }
+
+    /// <summary>`ls -l` asks for every entry, so those without any attribute cost no request.</summary>
+    private async Task<PosixAcl?> FindAclAsync(FuseRequest request, string key)
+    {
+        var known = parts.Nodes[request.Node].Stored.Attributes;
+        if (!known.Extended || await FindAsync(request, key) is not { } text)
+            return null;
+        return key == PosixAcl.AccessKey ? PosixAcl.Parse(text)?.WithMode(known.Mode) : PosixAcl.Parse(text);
     }
 
     private async Task<string?> FindAsync(FuseRequest request, string key) =>

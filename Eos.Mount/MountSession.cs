@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Wire;
@@ -22,14 +23,16 @@ internal sealed class MountSession(
     /// <summary>How long a worker that leaves waits for its requests. The next one takes the rest.</summary>
     private static readonly TimeSpan LongestLeaving = TimeSpan.FromSeconds(2);
 
-    private static readonly Shape<(ulong Id, bool IsTrusted)> MountCodec = new(
+    private static readonly Shape<(ulong Id, bool IsTrusted, LocalIds Ids)> MountCodec = new(
         "mount",
         (v, w) =>
         {
             w.UInt(1, v.Id);
             w.Flag(2, v.IsTrusted);
+            w.Value(3, RecordShapes.Owner, v.Ids.Stored);
+            w.Value(4, RecordShapes.Owner, v.Ids.Local);
         },
-        r => (r.UInt(1), r.Flag(2))
+        r => (r.UInt(1), r.Flag(2), new LocalIds(r.Part(3, RecordShapes.Owner), r.Part(4, RecordShapes.Owner)))
     );
 
     private readonly Loop _loop = new();
@@ -59,8 +62,9 @@ internal sealed class MountSession(
         supervisor.Send(MessageKind.Serving);
         await ServeAsync(parts, system, toldToLeave);
 
-        MountParts Assemble((ulong Id, bool IsTrusted) mount, FuseChannel channel, NodeTable nodes)
+        MountParts Assemble((ulong Id, bool IsTrusted, LocalIds Ids) mount, FuseChannel channel, NodeTable nodes)
         {
+            nodes.Ids = mount.Ids;
             var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins);
             var spools = new Spools(options.Spool, supervisor, inherited);
             return new MountParts(mount.Id, options, client, callers, channel, nodes, journal, spools, log);
@@ -72,7 +76,7 @@ internal sealed class MountSession(
 
     private async Task<MountParts> MountAsync(
         Journal journal,
-        Func<(ulong, bool), FuseChannel, NodeTable, MountParts> assemble
+        Func<(ulong, bool, LocalIds), FuseChannel, NodeTable, MountParts> assemble
     )
     {
         CheckSpool(options.Spool);
@@ -81,11 +85,12 @@ internal sealed class MountSession(
         if (distrust is not null && logins is null)
             throw distrust;
 
+        var ids = await InTimeAsync(LocalIds.ReadAsync(client, options.AllowsOthers));
         var device = await Fusermount.MountAsync(options.Folder, FlagsOf(options, top));
         var channel = new FuseChannel(device);
         channel.Initialize();
-        var mount = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), distrust is null);
-        var parts = assemble(mount, channel, new NodeTable(top));
+        var mount = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), distrust is null, ids);
+        var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.Show(top.Entry) }));
         journal.Put(Table.Mount, 0, MountCodec, mount);
         parts.Save();
         supervisor.Send(MessageKind.Device, device);
@@ -167,6 +172,8 @@ internal sealed class MountSession(
     {
         yield return $"fsname={top.Path}";
         yield return options.IsReadOnly ? "ro" : "rw";
+        if (options.ForbidsPrograms)
+            yield return "noexec";
         if (options.AllowsOthers)
             yield return "allow_other";
         if (options.ChecksModes)
@@ -198,7 +205,7 @@ internal sealed class MountSession(
     /// <returns>Why the mount can't act as other users; null: it can.</returns>
     private static async Task<EosException?> FindDistrustAsync(EosClient client)
     {
-        if (client.Claim.Token.Length > 0)
+        if (client.Claim.Token.Length > 0 && !LoginText.IsOne(client.Claim.Token))
             return new EosException(Errno.Invalid, "--allow-other would give the token's rights to all users");
 
         try

@@ -26,8 +26,8 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     public Task MakeDirectoryAsync(FuseRequest request)
     {
-        var mode = request.U32() & Node.PermissionBits;
-        return MakeAsync(request, request.Skip(4).Name(), (head, path) => new MakeDirectory(head, path, false, mode));
+        var mode = Masked(request.U32(), request.U32());
+        return MakeAsync(request, request.Name(), (head, path) => new MakeDirectory(head, path, false, mode));
     }
 
     public Task MakeNodeAsync(FuseRequest request)
@@ -35,8 +35,9 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var mode = request.U32();
         var device = request.U32();
         var special = (mode & Node.TypeBits) == Node.FileType ? default : new SpecialFile(mode & Node.TypeBits, device);
-        return MakeAsync(request, request.Skip(8).Name(), (head, path) =>
-            NewFile(head, path, mode) with
+        var umask = request.U32();
+        return MakeAsync(request, request.Skip(4).Name(), (head, path) =>
+            NewFile(head, path, mode, umask) with
             {
                 Special = special,
             }
@@ -81,12 +82,13 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     {
         var flags = (OpenFlags)request.U32();
         var mode = request.U32();
-        var name = request.Skip(8).Name();
+        var umask = request.U32();
+        var name = request.Skip(4).Name();
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
         Node? made = null;
         try
         {
-            made = await ChangeAsync(request, name, (head, path) => NewFile(head, path, mode));
+            made = await ChangeAsync(request, name, (head, path) => NewFile(head, path, mode, umask));
         }
         catch (EosException taken) when (taken.Why == Errno.Exists && !flags.HasFlag(OpenFlags.Exclusive))
         {
@@ -175,10 +177,14 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
     }
 
-    private static TouchFile NewFile(Head head, string path, uint mode) =>
+    /// <summary>The instance gets what the umask has removed too, because a default ACL takes its place.</summary>
+    private static uint Masked(uint mode, uint umask) =>
+        (mode & ~umask & Node.PermissionBits) | ((mode & umask & Node.PermissionBits) << SetIds.UmaskShift);
+
+    private static TouchFile NewFile(Head head, string path, uint mode, uint umask) =>
         new(head, path, Placed: true, Truncate: false)
         {
-            NewMode = mode & Node.PermissionBits,
+            NewMode = Masked(mode, umask),
             SetIds = mode & SetIds.Both,
             WantsStatus = true,
         };

@@ -37,6 +37,7 @@ internal static class OwnCommands
               --own-logins     authenticate each process with its own token, key or Kerberos; needs --mgm https://…
               --check-modes    also enforce the mode bits of files
               --read-only      mount read-only
+              --noexec         do not run programs from the mount
               --cache SECONDS  cache lifetime for names and attributes (default: 1)
               --spool DIR      local directory for data awaiting upload (default: /var/tmp)
               --foreground     run in the foreground until DIR is unmounted, or until SIGTERM or Ctrl-C
@@ -52,9 +53,10 @@ internal static class OwnCommands
             "Start three nodes, write files, simulate a node and a disk failure, verify every file, and clean up."
         ),
         (
-            "restore FROM --cluster ID [--data DIR]",
+            "restore FROM --cluster ID [--data DIR] [--host NAME]",
             "Restore the metadata of a stopped instance or node under a new cluster id.\n"
-                + "  FROM is a backup, a data disk or the directory of a metadata store member."
+                + "  FROM is a backup, a data disk or the directory of a metadata store member.\n"
+                + "  --host gives the node a new host name, for example after a trial on localhost."
         ),
     ];
 

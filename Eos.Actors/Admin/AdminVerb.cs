@@ -44,6 +44,15 @@ public sealed record AdminFacts(
     /// <summary>How the endpoints of routes are.</summary>
     public EndpointStandings Endpoints { get; init; } = EndpointStandings.None;
 
+    /// <summary>The storage format of the instance.</summary>
+    internal int Format { get; init; } = Levels.OfThisBuild.Formats.Highest;
+
+    /// <summary>Null: the format of the instance allows this command.</summary>
+    internal AdminVerdict? RequireAccounts() =>
+        Levels.RequireAccounts(Format, $"'{Request.Noun} {Request.Verb}'") is { } error
+            ? new AdminVerdict.No(error)
+            : null;
+
     /// <summary>The n-th word, or nothing.</summary>
     public string Word(int index) => index < Request.Arguments.Length ? Request.Arguments[index] : "";
 

@@ -164,7 +164,7 @@ internal static class ConfigVerbs
                     ConfigText.Write(now),
                     f.Now
                 ),
-            "success: the configuration has been reset, as it was it is among the backups"
+            "success: the configuration has been reset; the former one is among the backups"
         );
 
     private static AdminVerdict ChangeLog(AdminFacts f)
@@ -208,7 +208,11 @@ internal static class ConfigVerbs
             .Select(v => KeyValuePair.Create(v.Key, (string?)null));
         return Revision.None with
         {
-            Values = gone.Concat(values.Select(v => KeyValuePair.Create(v.Key, (string?)v.Value)))
+            Values = gone.Concat(
+                    values
+                        .Where(v => !InstanceState.IsOfAccounts(v.Key))
+                        .Select(v => KeyValuePair.Create(v.Key, (string?)v.Value))
+                )
                 .ToImmutableSortedDictionary(StringComparer.Ordinal),
         };
     }

@@ -37,6 +37,9 @@ public sealed record EosToken(
 
     /// <summary>Of a token that root has issued for the directory of a user: that user.</summary>
     internal Owner? DirectoryOwner { get; init; }
+
+    /// <summary>The ids of the credentials that it was derived from, and its own. Empty in older tokens.</summary>
+    internal string Lineage { get; init; } = "";
 }
 
 /// <summary>A token that was opened, genuine in every respect, or why it is ignored.</summary>
@@ -73,6 +76,7 @@ public static class SignedToken
             w.Text(11, string.Join('\0', v.RealPaths));
             w.UInt(12, v.DirectoryOwner?.Uid ?? 0);
             w.UInt(13, v.DirectoryOwner?.Gid ?? 0);
+            w.Text(14, v.Lineage);
         },
         r => new EosToken(
             r.Text(1),
@@ -89,6 +93,7 @@ public static class SignedToken
         {
             RealPaths = ImmutableArray.Create(r.Text(11).Split('\0', StringSplitOptions.RemoveEmptyEntries)),
             DirectoryOwner = r.UInt32(12) == 0 ? null : new Owner(r.UInt32(12), r.UInt32(13)),
+            Lineage = r.Text(14),
         }
     );
 

@@ -18,6 +18,12 @@ internal static class Passwords
     /// <summary>Empty: it is no password of this form.</summary>
     public static string IdOf(string password) => password.Split('-') is [_, var id, _] ? id : "";
 
+    public static bool HasDigest(string secret, string digest) =>
+        CryptographicOperations.FixedTimeEquals(
+            Encoding.ASCII.GetBytes(DigestOf(secret)),
+            Encoding.ASCII.GetBytes(digest)
+        );
+
     public static string DigestOf(string password) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(password)));
 }

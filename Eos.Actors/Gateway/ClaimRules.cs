@@ -1,6 +1,8 @@
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 
@@ -14,7 +16,11 @@ namespace Eos.Gateway;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClaimRules
 {
-    internal const string WrongPassword = "the user or the password is wrong";
+    internal const string NeedsLogin = "this instance serves nobody without a login";
+
+    internal static readonly Refusal Anonymous = new(Errno.NotPermitted, "this needs a login");
+
+    internal const string WrongPassword = Admin.LoginVerbs.WrongPassword;
 
     /// <param name="key">What tickets are signed by.</param>
     public static (Credentials Credentials, Refusal? Refusal) Proved(
@@ -32,7 +38,7 @@ public static class ClaimRules
         Instant now
     ) => Proved(c, users, c.Ticket.Length == 0 ? null : SignedTicket.Open(c.Ticket, keys, now));
 
-    /// <summary>Who that is, by whatever it has shown.</summary>
+    /// <summary>Who that is, by whatever it has shown, unless that is revoked.</summary>
     internal static Mapped Identify(
         GatewayProtocol.Claim c,
         VidBook book,
@@ -41,15 +47,73 @@ public static class ClaimRules
         OperationFacts facts
     )
     {
+        var (who, refusal) = Map(c, book, users, keys, facts);
+        if (refusal is not null)
+            return new Mapped(who, refusal);
+        if (book.RefusesAnonymous && (who.Principal ?? who).Uid == VirtualIdentity.NobodyId && who.Token is null)
+            return new Mapped(who, new Refusal(Errno.AccessDenied, NeedsLogin));
+
+        var instance = facts.Instance();
+        var lineage = who.Lineage.Length > 0 ? who.Lineage : Lineage.OfUser((who.Principal ?? who).Uid, instance);
+        if (who.Token is { } token)
+            lineage = Lineage.Join(lineage, LineageOf(token, users));
+        return new Mapped(who with { Lineage = lineage }, Lineage.Validate(lineage, instance));
+    }
+
+    /// <summary>The caller of an open file, unless the credential has ended since the open.</summary>
+    internal static Mapped Revalidate(Mapped holder, InstanceState instance) =>
+        holder with
+        {
+            Refusal = holder.Refusal ?? Lineage.Validate(holder.Who.Lineage, instance),
+        };
+
+    /// <summary>An older token counts as one of the first credentials of its issuer and of its owner.</summary>
+    private static string LineageOf(EosToken token, UserBook users) =>
+        token.Lineage.Length > 0
+            ? token.Lineage
+            : Lineage.Join(
+                new[] { token.Requester, token.Owner }
+                    .Select(users.Uid)
+                    .OfType<uint>()
+                    .Select(uid => Lineage.OfUser(uid))
+            );
+
+    private static Mapped Map(
+        GatewayProtocol.Claim c,
+        VidBook book,
+        UserBook users,
+        CapabilityKeys keys,
+        OperationFacts facts
+    )
+    {
+        var instance = facts.Instance();
         var (credentials, refusal) = Proved(c, users, keys, facts.Now);
         if (refusal is not null)
             return No(refusal);
         if (ConsoleSession.IsOne(c.Login))
         {
-            var session = ConsoleSession.Find(c.Login, facts.Instance().Section(ConsoleSession.Section), facts.Now);
+            var session = ConsoleSession.Find(c.Login, instance.Section(ConsoleSession.Section), facts.Now);
             return session is null
                 ? No(new Refusal(Errno.AccessDenied, ConsoleSession.Ended))
-                : Mapping.Map(credentials, session, book, users);
+                : Stored(
+                    Mapping.Map(credentials, Proof.Console, (session.Uid, session.Gid), book, users),
+                    ConsoleSession.CredentialOf(ConsoleSession.IdOf(c.Login)),
+                    session.Uid
+                );
+        }
+        if (LoginText.IsOne(credentials.Token))
+        {
+            var id = LoginText.IdOf(credentials.Token);
+            return
+                AccountBook.Of(instance).Logins.GetValueOrDefault(id) is { } login
+                && login.Expires > facts.Now.Seconds
+                && Passwords.HasDigest(credentials.Token, login.Digest)
+                ? Stored(
+                    Mapping.Map(credentials, Proof.Login, (login.Uid, login.Gid), book, users),
+                    CredentialIds.Login + id,
+                    login.Uid
+                )
+                : No(new Refusal(Errno.AccessDenied, StoredLogin.Ended));
         }
         if (Macaroon.IsOne(credentials.Token))
         {
@@ -58,7 +122,7 @@ public static class ClaimRules
         }
         if (c.Login.Length > 0)
         {
-            if (PasswordRow.Find(c.Login, facts.Instance().Section(PasswordRow.Section), users) is not { } row)
+            if (PasswordRow.Find(c.Login, instance.Section(PasswordRow.Section), users) is not { } row)
                 return No(new Refusal(Errno.AccessDenied, WrongPassword));
             var name = users.User(row.Uid);
             credentials = credentials with
@@ -69,8 +133,16 @@ public static class ClaimRules
                 Name = name,
                 Endorsement = null,
             };
+            var id = CredentialIds.Password + Passwords.IdOf(c.Login.Split(':', 2)[1]);
+            return Stored(Mapping.Map(credentials, book, users, facts.OpenToken), id, row.Uid);
         }
         return Mapping.Map(credentials, book, users, facts.OpenToken);
+
+        Mapped Stored(Mapped mapped, string id, uint uid) =>
+            mapped with
+            {
+                Who = mapped.Who with { Lineage = Lineage.OfStored(id, uid, instance) },
+            };
 
         Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, PlainText.OneLine(c.App)), why);
     }

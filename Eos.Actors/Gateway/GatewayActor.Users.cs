@@ -1,8 +1,11 @@
 using Akka.Actor;
 using Eos.Admin;
+using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
@@ -18,6 +21,7 @@ public sealed partial class GatewayActor
     private readonly Dictionary<uint, SystemUser?> _knownCallers = [];
     private readonly HashSet<uint> _staleCallers = [];
     private readonly Dictionary<uint, Dictionary<OpId, (IRequest Request, IActorRef Client)>> _newCallers = [];
+    private readonly LoginRenewals _renewals;
     private UserBook? _users;
 
     private void LearnUsers()
@@ -32,10 +36,35 @@ public sealed partial class GatewayActor
             _staleCallers.UnionWith(_knownCallers.Keys);
             Volatile.Write(
                 ref _users,
-                _knownCallers.Values.OfType<SystemUser>().Aggregate(files, (all, user) => all.With(user))
+                _knownCallers
+                    .Values.OfType<SystemUser>()
+                    .Aggregate(files.With(AccountBook.Of(_facts.Instance())), (all, user) => all.With(user))
             );
         });
         Receive<GatewaySignals.UserLookedUp>(LearnUser);
+        Receive<InstanceProtocol.IReply>(_ => _renewals.Answered());
+    }
+
+    private Mapped Identify(IRequest request)
+    {
+        if (request is HandleProtocol.IForHolder again)
+            return ClaimRules.Revalidate(HandleHolder.Identify(again, _parts.AllKeys), _facts.Instance());
+        var mapped = Identify(request.Head.Claim);
+        if (
+            mapped is { Who.Proof: Proof.Login, Refusal: null }
+            && _renewals.Use(request.Head.Claim.Token, _users!.Accounts, _parts.Clock.Now) is { } renewal
+        )
+            _parts.Instance.Tell(renewal);
+        return mapped;
+    }
+
+    /// <summary>Who that is, by the rules of the instance.</summary>
+    private Mapped Identify(Claim c)
+    {
+        var users = _users ?? UserBook.Empty;
+        return _claims.Map(c.Grant is null ? c : c with { Grant = null }, _vid, users, () =>
+            ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _facts)
+        );
     }
 
     private void LearnUser(GatewaySignals.UserLookedUp found)
@@ -72,7 +101,7 @@ public sealed partial class GatewayActor
     /// <summary>The command line claims to be root, also where its ticket says who it is.</summary>
     private uint UidOf(Claim claim)
     {
-        if (claim.Login.Length > 0 || Macaroon.IsOne(ClaimRules.BareToken(claim.Token)))
+        if (claim.Login.Length > 0 || LoginText.IsOne(claim.Token) || Macaroon.IsOne(ClaimRules.BareToken(claim.Token)))
             return Identify(claim).Who.Uid;
         return claim is { Uid: 0, Ticket.Length: > 0 }
             ? SignedTicket.Open(claim.Ticket, _parts.AllKeys, _parts.Clock.Now).Ticket?.Uid ?? 0

@@ -61,6 +61,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _instance = parts.Instance.IsNobody() ? InstanceState.Empty : null;
         _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize);
         _facts = FactsOf(parts);
+        _renewals = new LoginRenewals(_ops.Next);
         _audit = new AuditTrail(parts.Audit);
         _admission = new Admission<(IRequest, IActorRef)>(
             settings.MaxRequests,
@@ -99,6 +100,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Volatile.Write(ref _view, _view.AtLeast(ViewConfiguration.Parse(p.State)));
             _vid = VidBook.Parse(p.State.Section(VidBook.Section));
             _access = AccessBook.Parse(p.State);
+            Volatile.Write(ref _users, _users?.With(AccountBook.Of(p.State)));
             foreach (var (counter, (stock, _)) in _numbers)
                 stock.Reserved = ReservedIds.FindHighest(p.State, counter);
         });
@@ -191,9 +193,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private void StartRequest(IRequest request, IActorRef client)
     {
         var begun = _parts.Clock.Now;
-        var (who, refusal) = request is HandleProtocol.IForHolder again
-            ? HandleHolder.Identify(again, _parts.AllKeys)
-            : Identify(request.Head.Claim);
+        var (who, refusal) = Identify(request);
         if (refusal is not null)
         {
             client.Tell(new Refused(request.Head.Op, refusal.Why, refusal.Text));
@@ -303,15 +303,6 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         };
     }
 
-    /// <summary>Who that is, by the rules of the instance.</summary>
-    private Mapped Identify(Claim c)
-    {
-        var users = _users ?? UserBook.Empty;
-        return _claims.Map(c.Grant is null ? c : c with { Grant = null }, _vid, users, () =>
-            ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _facts)
-        );
-    }
-
     private void Finished(GatewaySignals.Finished done)
     {
         var wasWorker = _workers.Remove(done.Op);
@@ -345,6 +336,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         var silence = _parts.Settings.OfflineAfter;
         return request switch
         {
+            ListFilesystems when who.Uid == VirtualIdentity.NobodyId => Refused.For(op, ClaimRules.Anonymous),
             ListFilesystems => new Filesystems(op, ViewRules.Filesystems(_view, now, silence)),
             ListNodes => new Nodes(op, ViewRules.Nodes(_view, now, silence)),
             ListGroups => new Groups(op, ViewRules.Groups(_view, now, silence)),

@@ -66,6 +66,12 @@ public sealed record Caller(uint Uid, uint Gid)
     /// </summary>
     internal VersionAccess? Versions { get; init; }
 
+    /// <summary>The file that a hard link has opened in a directory out of the caller's reach. Null: none.</summary>
+    internal LinkedFile? Linked { get; init; }
+
+    /// <summary>A grant or policy of a bucket lends these permissions, which open no file of the owner alone.</summary>
+    internal bool IsLent { get; init; }
+
     /// <summary>As all roles: not with a token, which says all that its bearer may do.</summary>
     public bool IsRoot => Uid == 0 && Token is null;
 
@@ -79,6 +85,9 @@ public sealed record Caller(uint Uid, uint Gid)
 
     public bool IsIn(uint gid) => Gid == gid || Gids.Contains(gid);
 }
+
+/// <summary>A file with hard links, in its home.</summary>
+internal sealed record LinkedFile(DirectoryId Home, FileId File);
 
 /// <summary>Versions have the permissions of their file, which their own directory does not know.</summary>
 internal sealed record VersionAccess(DirectoryId Directory, bool MayRead, bool MayRemove);

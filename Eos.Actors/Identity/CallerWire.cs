@@ -93,6 +93,9 @@ public static class CallerWire
             w.Text(16, v.LockIds);
             w.Flag(20, v.IsExpiryPaused);
             w.Part(21, VersionsCodec, v.Versions);
+            w.Flag(22, v.IsLent);
+            w.UInt(23, v.Linked?.Home.Value ?? 0);
+            w.UInt(24, v.Linked?.File.Value ?? 0);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -109,6 +112,8 @@ public static class CallerWire
             LockIds = r.Text(16),
             IsExpiryPaused = r.Flag(20),
             Versions = r.OptionalPart(21, VersionsCodec),
+            IsLent = r.Flag(22),
+            Linked = r.UInt(24) == 0 ? null : new(new(r.UInt(23)), new(r.UInt(24))),
         }
     );
 

@@ -1,7 +1,6 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Eos.Api;
+using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Identity;
@@ -15,7 +14,7 @@ namespace Eos.Identity;
 internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Digest)
 {
     public const string Section = "console";
-    public const string Ended = "the login has ended: run 'eos console' for a new link";
+    public const string Ended = "the login has ended: log in again, or run 'eos console' for a new link";
     public const long LifeSeconds = 12 * 3600;
 
     private const string Prefix = "console.";
@@ -32,6 +31,17 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
     /// <summary>Empty: it is no login of this form.</summary>
     public static string IdOf(string login) => IsOne(login) && login.Split('.') is [_, var id, _] ? id : "";
 
+    /// <summary>The first of the sessions that have led to this one. They end together.</summary>
+    public static string FamilyOf(string id) => id.Split('-')[0];
+
+    public static string CredentialOf(string id) => CredentialIds.Console + FamilyOf(id);
+
+    public static IEnumerable<(string Id, ConsoleSession Session)> In(InstanceState instance) =>
+        from pair in instance.Section(Section)
+        let session = Parse(pair.Value)
+        where session is not null
+        select (pair.Key, session);
+
     /// <summary>Null: it is not as <see cref="Write"/> makes it.</summary>
     public static ConsoleSession? Parse(string? text) =>
         text?.Split(' ') is [var user, var group, var end, var digest]
@@ -46,8 +56,7 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
     {
         if (Parse(section.GetValueOrDefault(IdOf(login))) is not { } session || session.Ends <= now.Seconds)
             return null;
-        var shown = Encoding.ASCII.GetBytes(Passwords.DigestOf(login.Split('.')[^1]));
-        return CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(session.Digest), shown) ? session : null;
+        return Passwords.HasDigest(login.Split('.')[^1], session.Digest) ? session : null;
     }
 
     /// <summary>The row stays as long as its link could be shown again.</summary>

@@ -34,6 +34,7 @@ public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, s
             Proof.ClusterKey or Proof.SharedKey => "sss",
             Proof.UnixSocket => "unix",
             Proof.Console => "console",
+            Proof.Login => "login",
             Proof.Certificate => "https",
             Proof.Kerberos => "krb5",
             Proof.AccessKey => "s3",

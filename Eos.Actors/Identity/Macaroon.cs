@@ -7,7 +7,10 @@ using System.Text;
 namespace Eos.Identity;
 
 /// <summary>The user whom a macaroon stands for, and what its caveats leave of his rights.</summary>
-internal sealed record MacaroonBearer(uint Uid, uint Gid, Scopes Scopes);
+internal sealed record MacaroonBearer(uint Uid, uint Gid, Scopes Scopes)
+{
+    public string Lineage { get; init; } = "";
+}
 
 /// <summary>
 /// A macaroon in the first format of libmacaroons. Each caveat signs with the signature before it, so that everybody

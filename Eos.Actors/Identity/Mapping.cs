@@ -42,15 +42,19 @@ public static class Mapping
     internal static Mapped Map(Credentials c, MacaroonBearer bearer, VidBook book, UserBook users)
     {
         var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = Proof.Macaroon };
-        var who = ToIdentity((bearer.Uid, bearer.Gid), nobody, users) with { Geotag = book.GeotagOf(c.Host) };
+        var who = ToIdentity((bearer.Uid, bearer.Gid), nobody, users) with
+        {
+            Geotag = book.GeotagOf(c.Host),
+            Lineage = bearer.Lineage,
+        };
         return Scoped(c, who, bearer.Scopes, book);
     }
 
-    /// <summary>A browser is the user who has asked for its link, with the rights that he has now.</summary>
-    internal static Mapped Map(Credentials c, ConsoleSession session, VidBook book, UserBook users)
+    /// <summary>A console session or a stored login is its user, with the rights that he has now.</summary>
+    internal static Mapped Map(Credentials c, Proof method, (uint Uid, uint Gid) user, VidBook book, UserBook users)
     {
-        var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = Proof.Console };
-        var who = ToIdentity((session.Uid, session.Gid), nobody, users) with { Geotag = book.GeotagOf(c.Host) };
+        var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = method };
+        var who = ToIdentity(user, nobody, users) with { Geotag = book.GeotagOf(c.Host) };
         return Named(InRole(c, Allowed(who, book), IsSudoer(who, book), book, users));
     }
 
@@ -88,9 +92,26 @@ public static class Mapping
                 ? ToIdentity(users.Find(c.Name) is { } user ? user : (c.Uid, c.Gid), nobody, users)
                 : nobody;
         return c.Proof is not (Proof.Certificate or Proof.Proxy or Proof.Issuer) && book.IsByName(c.Protocol)
-            ? ToIdentity((c.Uid, c.Gid), nobody with { Name = c.Name }, users)
+            ? ToIdentity(
+                (c.Uid, HasLeftGroup(c, book, users) ? users.PrimaryGroupOf(c.Uid) : c.Gid),
+                nobody with
+                {
+                    Name = c.Name,
+                },
+                users
+            )
             : nobody;
     }
+
+    /// <summary>An S3 key or a password stores a group, of which its user may be no member any more.</summary>
+    private static bool HasLeftGroup(Credentials c, VidBook book, UserBook users) =>
+        c.Proof is Proof.AccessKey or Proof.Password
+        && c.Uid != 0
+        && users.Find(users.User(c.Uid)) is { } user
+        && user.Gid != c.Gid
+        && (users.IsSystemId(c.Gid) || c.Gid >= AccountBook.FirstId)
+        && !users.GroupsOf(c.Uid).Contains(c.Gid)
+        && !book.Gids.GetValueOrDefault(c.Uid, []).Contains(c.Gid);
 
     /// <summary>A machine whose users are believed: `tident:"*@host":uid`.</summary>
     private static bool IsGateway(Credentials c, VidBook book) =>
@@ -170,7 +191,8 @@ public static class Mapping
 
     internal static TokenIssuer WithGroups(uint uid, uint gid, UserBook users)
     {
-        var gids = users.Memberships(users.User(uid));
+        var gids = users.GroupsOf(uid);
+        gid = gid == VirtualIdentity.NobodyId ? users.PrimaryGroupOf(uid) : gid;
         return new TokenIssuer(uid, gid, gids, [.. gids.Append(gid).Distinct().Select(users.Group)]);
     }
 
@@ -206,7 +228,7 @@ public static class Mapping
             );
         if (uid == who.Uid && gid == who.Gid)
             return new Mapped(who, null);
-        var role = ToIdentity((uid, gid), who, users);
+        var role = ToIdentity((uid, gid), who, users, keepsGid: c.RoleGid is not null);
         return new Mapped(
             role with
             {
@@ -222,10 +244,17 @@ public static class Mapping
         (ids.Uid ?? who.Uid, ids.Gid ?? who.Gid);
 
     /// <summary>The same caller as that user and group, with the further groups that the node knows of it.</summary>
-    private static VirtualIdentity ToIdentity((uint Uid, uint Gid) ids, VirtualIdentity who, UserBook users)
+    private static VirtualIdentity ToIdentity(
+        (uint Uid, uint Gid) ids,
+        VirtualIdentity who,
+        UserBook users,
+        bool keepsGid = false
+    )
     {
+        if (ids.Gid == VirtualIdentity.NobodyId && !keepsGid)
+            ids.Gid = users.PrimaryGroupOf(ids.Uid);
         var name = users.User(ids.Uid);
-        var gids = users.Memberships(name);
+        var gids = users.GroupsOf(ids.Uid);
         return who with
         {
             Name = name,

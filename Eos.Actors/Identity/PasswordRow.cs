@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Eos.Api;
 
 namespace Eos.Identity;
@@ -29,12 +27,10 @@ internal sealed record PasswordRow(uint Uid, uint Gid, string Digest, long Made,
             return null;
         return
             Parse(section.GetValueOrDefault(Passwords.IdOf(password), "")) is { } row
-            && CryptographicOperations.FixedTimeEquals(Ascii(row.Digest), Ascii(Passwords.DigestOf(password)))
+            && Passwords.HasDigest(password, row.Digest)
             && users.Uid(user) == row.Uid
             ? row
             : null;
-
-        static byte[] Ascii(string text) => Encoding.ASCII.GetBytes(text);
     }
 
     public string Write() => $"{Uid} {Gid} {Digest} {Made} {Label}";

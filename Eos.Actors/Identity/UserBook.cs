@@ -11,6 +11,9 @@ namespace Eos.Identity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UserBook
 {
+    /// <summary>Added to a uid, it gives the private group of a user who has no other.</summary>
+    private const uint PrivateGroups = 1 << 30;
+
     public static readonly UserBook Empty = Parse("", "");
 
     private readonly ImmutableDictionary<string, (uint Uid, uint Gid)> _users;
@@ -34,8 +37,11 @@ public sealed class UserBook
         _memberships = memberships;
     }
 
-    /// <summary>
-    /// Reads both files; lines that are none are passed over, and of two for one name or number the first counts.
+    /// <summary>The instance's own users and teams. They count before the system's.</summary>
+    internal AccountBook Accounts { get; private init; } = AccountBook.Empty;
+
+    /// <summary>Reads both files; lines that are none are passed over, and of two for one name or number the first
+    /// counts.
     /// </summary>
     public static UserBook Parse(string passwd, string group)
     {
@@ -83,27 +89,61 @@ public sealed class UserBook
                 user.Groups.Where(g => g.Name.Length > 0).Select(g => KeyValuePair.Create(g.Gid, g.Name))
             ),
             _memberships.SetItem(user.Name, [.. user.Groups.Skip(1).Select(g => g.Gid)])
-        );
+        )
+        {
+            Accounts = Accounts,
+        };
+
+    internal UserBook With(AccountBook accounts) =>
+        new(_users, _userNames, _groups, _groupNames, _memberships) { Accounts = accounts };
 
     /// <summary>The number of a user, of a name or of a number as text; null: nobody has that name.</summary>
-    public uint? Uid(string nameOrNumber) =>
-        Number(nameOrNumber) ?? (_users.TryGetValue(nameOrNumber, out var user) ? user.Uid : null);
+    public uint? Uid(string nameOrNumber) => Number(nameOrNumber) ?? Find(nameOrNumber)?.Uid;
 
     /// <inheritdoc cref="Uid"/>
     public uint? Gid(string nameOrNumber) =>
-        Number(nameOrNumber) ?? (_groups.TryGetValue(nameOrNumber, out var gid) ? gid : null);
+        Number(nameOrNumber)
+        ?? Accounts.Gid(nameOrNumber)
+        ?? (_groups.TryGetValue(nameOrNumber, out var gid) ? gid : null);
 
     /// <summary>The name of a number; the number itself where it has none.</summary>
-    public string User(uint uid) => _userNames.GetValueOrDefault(uid) ?? uid.ToString(CultureInfo.InvariantCulture);
+    public string User(uint uid) =>
+        Accounts.User(uid) is { IsRemoved: false } account ? account.Name
+        : _userNames.TryGetValue(uid, out var name) && Accounts.User(name) is null ? name
+        : uid.ToString(CultureInfo.InvariantCulture);
 
     /// <inheritdoc cref="User"/>
-    public string Group(uint gid) => _groupNames.GetValueOrDefault(gid) ?? gid.ToString(CultureInfo.InvariantCulture);
+    public string Group(uint gid) =>
+        Accounts.GroupName(gid)
+        ?? (
+            _groupNames.TryGetValue(gid, out var name) && Accounts.Gid(name) is null
+                ? name
+                : gid.ToString(CultureInfo.InvariantCulture)
+        );
 
     /// <summary>A user's own number and group; null: nobody has that name.</summary>
-    public (uint Uid, uint Gid)? Find(string name) => _users.TryGetValue(name, out var user) ? user : null;
+    public (uint Uid, uint Gid)? Find(string name) =>
+        Accounts.User(name) is { } account ? (account.Uid, account.Gid)
+        : _users.TryGetValue(name, out var user) ? user
+        : null;
 
     /// <summary>The groups that a user is in beside its own.</summary>
-    public ImmutableArray<uint> Memberships(string name) => _memberships.GetValueOrDefault(name, []);
+    public ImmutableArray<uint> Memberships(string name) =>
+        Accounts.User(name) is { } account ? GroupsOf(account.Uid) : _memberships.GetValueOrDefault(name, []);
+
+    /// <summary>The groups of the system and the teams that a user is in, beside the primary group.</summary>
+    internal ImmutableArray<uint> GroupsOf(uint uid) =>
+        (_userNames.TryGetValue(uid, out var name) ? _memberships.GetValueOrDefault(name, []) : []).AddRange(
+            Accounts.TeamsOf(uid)
+        );
+
+    /// <summary>A user without a known group gets a private one, never that of anonymous callers.</summary>
+    internal uint PrimaryGroupOf(uint uid) =>
+        uid is 0 or VirtualIdentity.NobodyId ? uid
+        : Find(User(uid)) is { Gid: not VirtualIdentity.NobodyId and var gid } ? gid
+        : unchecked(uid + PrivateGroups);
+
+    internal bool IsSystemId(uint id) => _userNames.ContainsKey(id) || _groupNames.ContainsKey(id);
 
     private static IEnumerable<string[]> Rows(string text) =>
         text.Split('\n')

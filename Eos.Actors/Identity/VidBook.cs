@@ -45,6 +45,8 @@ public sealed record VidBook
     /// <summary>The section of the configuration.</summary>
     public const string Section = "vid";
 
+    internal const string AnonymousKey = "anonymous";
+
     /// <summary>Depth from which on nobody sees nothing, unless it is set.</summary>
     public const int UsualPublicAccessLevel = 1024;
 
@@ -73,6 +75,9 @@ public sealed record VidBook
     public int PublicAccessLevel { get; init; } = UsualPublicAccessLevel;
 
     public TokenSudo TokenSudo { get; init; }
+
+    /// <summary>Whether callers who map to nobody, and have no token, are refused.</summary>
+    internal bool RefusesAnonymous { get; init; }
 
     /// <summary>Rows that make no sense are passed over: they were refused when they were set.</summary>
     public static VidBook Parse(IReadOnlyDictionary<string, string> section)
@@ -117,6 +122,8 @@ public sealed record VidBook
                     PublicAccessLevel = level,
                 }
                 : this;
+        if (key == AnonymousKey)
+            return this with { RefusesAnonymous = value == "off" };
         if (key == "tokensudo")
             return Enum.TryParse<TokenSudo>(value, ignoreCase: true, out var sudo)
                 ? this with

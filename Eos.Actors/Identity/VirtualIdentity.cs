@@ -47,6 +47,9 @@ public enum Proof
 
     /// <summary>A browser that has logged in to the console.</summary>
     Console = 20,
+
+    /// <summary>The holder of the credential that `eos login` has stored.</summary>
+    Login = 21,
 }
 
 /// <summary>Represents the identity under which a request runs, for permission checks, display and logging.</summary>
@@ -67,6 +70,13 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
 
     /// <summary>What a macaroon or the token of an issuer leaves of the user's rights; null: all.</summary>
     internal Scopes? Scopes { get; init; }
+
+    /// <inheritdoc cref="Identity.Lineage"/>
+    internal string Lineage { get; init; } = "";
+
+    /// <summary>A full login, which may create credentials: a leaked token, password or S3 key must not.</summary>
+    internal bool IsLoggedIn =>
+        Uid != NobodyId && Caller.Token is null && Proof is not (Proof.Password or Proof.AccessKey);
 
     /// <summary>Somebody else, who is not root, acts in this role.</summary>
     internal bool IsRoleOfUser { get; init; }

@@ -72,12 +72,9 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
                         : new NotKnown("the group does not answer")
                 )
         );
-        Receive<WriteRow>(x =>
+        Receive<WriteRows>(x =>
             _book
-                .WriteAsync(
-                    new SetConfiguration(null, Revision.None.AndRow(x.Key, x.Value).Rows, null),
-                    _settings.ChangeTimeout
-                )
+                .WriteAsync(new SetConfiguration(null, x.Rows, null), _settings.ChangeTimeout)
                 .PipeTo(Sender, success: answer =>
                     answer is ConfigurationSet ? (IReply)new RowWritten() : new NotKnown("the group does not answer")
                 )

@@ -42,10 +42,14 @@ public static class InstanceProtocol
     public sealed record ReadRows(string Prefix) : IRequest;
 
     /// <summary>
-    /// Sets a row beside the configuration, without an entry in the change log. Answered <see cref="RowWritten"/> or
+    /// Sets rows beside the configuration, without an entry in the change log. Answered <see cref="RowWritten"/> or
     /// <see cref="NotKnown"/>.
     /// </summary>
-    internal sealed record WriteRow(string Key, string Value) : IRequest;
+    internal sealed record WriteRows(ImmutableSortedDictionary<string, string?> Rows) : IRequest
+    {
+        public WriteRows(string key, string value)
+            : this(Revision.None.AndRow(key, value).Rows) { }
+    }
 
     public interface IReply;
 

@@ -19,6 +19,9 @@ public sealed record InstanceState(
     ImmutableArray<string> Recent
 )
 {
+    /// <summary>Begins the sections of users and credentials, which no `config` command shows or replaces.</summary>
+    internal const string AccountPrefix = "account-";
+
     private static readonly ImmutableSortedDictionary<string, string> NoKeys = ImmutableSortedDictionary.Create<
         string,
         string
@@ -41,9 +44,11 @@ public sealed record InstanceState(
     public ImmutableSortedDictionary<string, string> Section(string section) =>
         Sections.GetValueOrDefault(section, NoKeys);
 
-    /// <summary>Everything as `section:key`, sorted.</summary>
+    /// <summary>Everything but the accounts as `section:key`, sorted.</summary>
     public IEnumerable<KeyValuePair<string, string>> All =>
-        Sections.SelectMany(s => s.Value.Select(v => KeyValuePair.Create($"{s.Key}:{v.Key}", v.Value)));
+        Sections
+            .Where(s => !IsOfAccounts(s.Key))
+            .SelectMany(s => s.Value.Select(v => KeyValuePair.Create($"{s.Key}:{v.Key}", v.Value)));
 
     /// <summary>One value set, or taken away (null). Cost: logarithmic.</summary>
     public InstanceState With(string section, string key, string? value)
@@ -51,4 +56,6 @@ public sealed record InstanceState(
         var keys = value is null ? Section(section).Remove(key) : Section(section).SetItem(key, value);
         return this with { Sections = keys.IsEmpty ? Sections.Remove(section) : Sections.SetItem(section, keys) };
     }
+
+    internal static bool IsOfAccounts(string key) => key.StartsWith(AccountPrefix, StringComparison.Ordinal);
 }

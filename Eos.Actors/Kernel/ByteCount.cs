@@ -3,26 +3,39 @@ using System.Globalization;
 
 namespace Eos.Kernel;
 
-/// <summary>Sizes as administrators write them: `1000`, `64M`, `1.5T`; units are powers of 1000, as in EOS.</summary>
+/// <summary>
+/// Sizes as administrators write them: `1000`, `64M`, `1.5T`, `2TB`, `10 GB`, `4GiB`; units without `i` are powers of
+/// 1000, as in EOS.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ByteCount
 {
-    private const string Units = "kMGTPE";
+    private const string Units = "KMGTPE";
 
     /// <summary>Null: it is no size.</summary>
     public static ulong? Parse(string text)
     {
-        if (text.Length == 0)
+        var rest = text.AsSpan().Trim();
+        rest = rest is [_, .., 'B' or 'b'] ? rest[..^1] : rest;
+        var isBinary = rest is [_, _, .., 'i'];
+        rest = isBinary ? rest[..^1] : rest;
+        if (rest.IsEmpty)
             return null;
-        var power = Units.IndexOf(text[^1] == 'K' ? 'k' : text[^1], StringComparison.Ordinal) + 1;
-        var digits = power > 0 ? text[..^1] : text;
+        var power = Units.IndexOf(char.ToUpperInvariant(rest[^1]), StringComparison.Ordinal) + 1;
+        var factor = Factor(isBinary ? 1024 : 1000, power);
         return
-            decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
-            && value * Factor(power) <= ulong.MaxValue
-            ? (ulong)(value * Factor(power))
+            (power > 0 || !isBinary)
+            && decimal.TryParse(
+                (power > 0 ? rest[..^1] : rest).TrimEnd(),
+                NumberStyles.AllowDecimalPoint,
+                CultureInfo.InvariantCulture,
+                out var value
+            )
+            && value <= ulong.MaxValue / factor
+            ? (ulong)(value * factor)
             : null;
     }
 
-    private static decimal Factor(int power) =>
-        Enumerable.Repeat(1000m, power).Aggregate(1m, (product, factor) => product * factor);
+    private static decimal Factor(decimal unit, int power) =>
+        Enumerable.Repeat(unit, power).Aggregate(1m, (product, factor) => product * factor);
 }

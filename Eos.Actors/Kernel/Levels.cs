@@ -39,6 +39,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// </summary>
     public const int OfEntryRoles = 5;
 
+    /// <summary>The first format with users, teams, POSIX permissions and bucket policies.</summary>
+    public const int OfAccounts = 5;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 
@@ -54,6 +57,10 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
         && LevelRange.Parse(stored) is { } formats
             ? new Levels(messages, formats)
             : null;
+
+    /// <summary>The error for a feature of <see cref="OfAccounts"/> in an older format. Null: it can be used.</summary>
+    public static Refusal? RequireAccounts(int format, string feature) =>
+        format >= OfAccounts ? null : new(Errno.NotSupported, $"{feature} needs 'eos upgrade finish' first");
 
     /// <summary>Why a build with these levels can't use data of that format; null: it can.</summary>
     /// <param name="what">What has the format, as the subject of a sentence.</param>

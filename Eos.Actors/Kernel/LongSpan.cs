@@ -22,7 +22,10 @@ public static class LongSpan
             "y" => 365 * 86_400,
             _ => 0,
         };
-        return digits is > 0 and < 10 && unit > 0
+        return
+            digits is > 0 and < 10
+            && unit > 0
+            && long.Parse(text.AsSpan(0, digits), CultureInfo.InvariantCulture) * unit < TimeSpan.MaxValue.TotalSeconds
             ? TimeSpan.FromSeconds(long.Parse(text.AsSpan(0, digits), CultureInfo.InvariantCulture) * unit)
             : null;
     }

@@ -43,7 +43,12 @@ public sealed class Settings
 
     public double Real(string key) => Read(key, p => _config.GetDouble(p));
 
-    public bool Flag(string key) => Read(key, p => _config.GetBoolean(p));
+    public bool Flag(string key) => Read(key, p => _config.GetString(p)?.ToLowerInvariant() switch
+            {
+                "on" or "true" or "yes" => true,
+                "off" or "false" or "no" => false,
+                var other => throw new FormatException($"'{other}' is neither on nor off"),
+            });
 
     public string Text(string key) => Read(key, p => _config.GetString(p));
 

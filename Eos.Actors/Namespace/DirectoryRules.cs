@@ -14,7 +14,7 @@ public static class DirectoryRules
 {
     /// <summary>Judges one message. A repeated command is answered as the first try was.</summary>
     public static Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
-        TapeNotices.Add(s, message, DecideMessage(s, message, facts), facts);
+        TapeNotices.Add(s, message, VersionModes.Add(s, DecideMessage(s, message, facts)), facts);
 
     private static Decision DecideMessage(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch

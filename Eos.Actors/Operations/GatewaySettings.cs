@@ -52,6 +52,12 @@ public sealed record GatewaySettings
         CapabilityLife = AtLeast(s, "capability-ttl", TimeSpan.FromSeconds(1));
         HasAutomaticReplicas = s.Text("replicas") == "auto";
         IsReachable = s.Flag("reachable");
+        IsPosix = s.Text("permissions") switch
+        {
+            "posix" => true,
+            "eos" => false,
+            var other => throw new ArgumentException($"eos.gateway.permissions '{other}': eos or posix"),
+        };
         var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
         var checksum = ChecksumNames.TryParse(s.Text("checksum"), out var type)
             ? type
@@ -162,6 +168,9 @@ public sealed record GatewaySettings
 
     /// <summary>Other machines can reach this node.</summary>
     internal bool IsReachable { get; }
+
+    /// <summary>A new instance has POSIX permissions everywhere.</summary>
+    internal bool IsPosix { get; }
 
     public ulong MaxFileSize { get; }
 

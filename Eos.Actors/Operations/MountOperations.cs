@@ -76,7 +76,9 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
         var file = (found as FoundFile)?.Entry;
         var directory = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
         var isOwnAndEmpty =
-            file is { File.Content: { Size: 0, Locations.IsEmpty: true } } && file.File.Owner.Uid == Who.Uid;
+            file is { File.Content: { Size: 0, Locations.IsEmpty: true } }
+            && file.File.Owner.Uid == Who.Uid
+            && !PosixRules.Counts(directory, file.File);
         var refusal = Check(Rights.Enter, Intent.Enter)
             ?? Check(Rights.Read, Intent.Read)
             ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
@@ -137,7 +139,15 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         if (missing is not null)
             return missing;
         var link = directory.Path.Child(to.Name);
-        if ((Limits.ChangeFile(file.Path) ?? Limits.ChangeFile(link) ?? ReservedNames.CheckTarget(link)) is { } limit)
+        if (
+            (
+                Limits.ChangeFile(file.Path)
+                ?? Limits.TakeFile(file.Path)
+                ?? Limits.ChangeFile(link)
+                ?? ReservedNames.CheckTarget(link)
+            ) is
+            { } limit
+        )
             return Refuse(limit);
         if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
             return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads have one name");

@@ -61,9 +61,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             || (request.Only ?? file.Id) != file.Id
             || Unwritten is not null
             || (
-                Limits.ChangeFile(real)
+                Limits.RemoveFile(real)
                 ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file)
-                ?? AccessRules.Check(Caller, found.Self, Intent.Update, successor)
+                ?? AccessRules.Check(Caller, found.Self, Intent.Replace, successor)
             )
                 is not null
         )
@@ -106,7 +106,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return null;
         if ((request.Only ?? entry.File.Id) != entry.File.Id)
             return Refuse(Errno.Stale, $"{real}: is another file by now");
-        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
+        if ((Limits.RemoveFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
             return Refuse(denied, real);
 
         var (unshared, failed) = await UnshareAsync(home, entry);
@@ -137,7 +137,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var ((_, found), end) = await LookAtAsync(real);
         if (end is not null || found.Entry is not FileEntry file)
             return end;
-        var denied = Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file);
+        var denied = Limits.RemoveFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file);
         return denied is not null || file.File.IsLink || (request.Only ?? file.File.Id) != file.File.Id
             ? null
             : await events.FireAsync(name, real, found.Self, file.File);
@@ -181,7 +181,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         }
         if (end is not null)
             return end;
-        if (Limits.ChangeFile(at) is { } limit)
+        if (Limits.RemoveFile(at) is { } limit)
             return Refuse(limit);
         if (found.Earlier is DirectoryProtocol.Done)
             return new Done(Op);

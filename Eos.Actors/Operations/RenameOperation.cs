@@ -44,7 +44,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(Errno.NoEntry, $"{from}: no such file or directory");
         if (moved is FileEntry && from.MustBeDirectory)
             return Refuse(Errno.NotADirectory, $"{from}: is not a directory");
-        if (LimitOf(moved, source) is { } limitOfSource)
+        if ((moved is ChildEntry ? Limits.TakeTree(source) : Limits.TakeFile(source)) is { } limitOfSource)
             return Refuse(limitOfSource);
         if (AccessRules.Check(Caller, found.Self, Intent.RenameOut, moved) is { } denied)
             return Refuse(denied, from);
@@ -66,6 +66,13 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         await LearnLinkAsync(target.Directory);
         if (AccessRules.Check(Caller, target.Directory, Intent.RenameIn) is { } closed)
             return Refuse(closed, from);
+        if (
+            moved is ChildEntry
+            && found.Self.IsPosix()
+            && target.Directory.Id != found.Directory
+            && await CheckOwnRightAsync(source) is { } foreign
+        )
+            return Refuse(foreign, from);
         if (moved is ChildEntry && await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
             return Refuse(locked);
         if (request.IsTrial)
@@ -89,6 +96,12 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             : await MoveFileAsync(order, source, (FileEntry)moved, target);
     }
 
+    /// <summary>In POSIX, a directory gets another parent only from its owner, or from who may write in it.</summary>
+    private async Task<Refusal?> CheckOwnRightAsync(EosPath directory) =>
+        (await KnowAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
+            ? AccessRules.Check(Caller, record, Intent.RenameIn)
+            : null;
+
     private async Task<IFinal> MoveTreeAsync(MoveOrder order, ChildEntry tree, DirectoryRecord parent, Target target)
     {
         if (request.Overwrite && target.There is ChildEntry empty && empty.Id != tree.Id)
@@ -101,8 +114,12 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         }
 
         var done = await MoveEntryAsync(order, Call);
-        if (done is Done)
-            await new MovedTree(Facts, Context).DropLruRulesAsync(target.Path, tree.Id, parent, target.Directory);
+        if (done is not Done)
+            return done;
+        var moved = new MovedTree(Facts, Context);
+        await moved.DropLruRulesAsync(target.Path, tree.Id, parent, target.Directory);
+        if (target.Directory.IsPosix() && !parent.IsPosix())
+            await moved.MakePosixAsync(target.Path, tree.Id);
         return done;
     }
 
@@ -195,7 +212,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         {
             if (!request.Overwrite)
                 return Refuse(Errno.Exists, $"{target.Path}: file exists");
-            if (AccessRules.Check(Caller, target.Directory, Intent.Update, there) is { } denied)
+            if (AccessRules.Check(Caller, target.Directory, Intent.Replace, there) is { } denied)
                 return Refuse(denied, target.Path);
         }
 

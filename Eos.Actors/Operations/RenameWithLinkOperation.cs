@@ -32,7 +32,7 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
         if (found.Directory == target.Directory)
             return Refuse(Errno.Invalid, $"{path}: is in {directory}");
         var moved = target.Path.Child(path.Name);
-        if ((Limits.ChangeFile(real) ?? Limits.ChangeFile(moved)) is { } limit)
+        if ((Limits.ChangeFile(real) ?? Limits.TakeFile(real) ?? Limits.ChangeFile(moved)) is { } limit)
             return Refuse(limit);
 
         var source = found.Directory;

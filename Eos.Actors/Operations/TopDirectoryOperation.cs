@@ -1,6 +1,7 @@
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
@@ -26,7 +27,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
     {
         var settings = Facts.Settings;
         var isEmbedded = Facts.Roster() is null;
-        if (isEmbedded && !settings.IsReachable)
+        if (isEmbedded && !settings.IsReachable && !settings.IsPosix)
             return await MakeAsync(Open);
 
         var found = await new StatOperation(new Stat(_head, Top), Who, Facts).RunAsync(Context);
@@ -43,7 +44,9 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
             return found;
 
         // first, because an instance that has its top directory counts as stored
-        return await ChangeInstanceAsync(FirstConfiguration) ?? await MakeAsync(settings.IsReachable ? Closed : Open);
+        return await ChangeInstanceAsync(FirstConfiguration)
+            ?? await SetPermissionsAsync()
+            ?? await MakeAsync(settings.IsReachable ? Closed : Open);
     }
 
     /// <summary>Another node may have been faster, and an administrator after it.</summary>
@@ -58,6 +61,22 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
 
         string KeyOf(string space, string key) =>
             ViewConfiguration.KeyOf(settings.Instance, ViewConfiguration.Space, space, key);
+    }
+
+    /// <summary>
+    /// On `/eos`, so that the top directory has them from its first moment. Null: they are as asked for.
+    /// </summary>
+    private async Task<IFinal?> SetPermissionsAsync()
+    {
+        if (!Facts.Settings.IsPosix)
+            return null;
+        var set = NoOptions.Add(PosixRules.Key, PosixRules.Posix);
+        var done = await WithOwnIdAsync(call =>
+            new OwnershipOperation(new ChangeAttributes(HeadOf(call), "/eos", set, "", false), Who, Facts).RunAsync(
+                Context
+            )
+        );
+        return done is Done ? null : done;
     }
 
     private Task<IFinal> MakeAsync(uint mode) =>

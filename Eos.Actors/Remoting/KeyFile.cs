@@ -60,7 +60,7 @@ internal static class KeyFile
     {
         try
         {
-            return ConfigurationFactory.ParseString(text);
+            return ConfigurationFactory.ParseString(text.ReplaceLineEndings("\n"));
         }
         catch (Exception e)
         {

@@ -69,7 +69,7 @@ internal sealed class NodeProbe(Config config)
             place,
             null,
             _credentials.Exist
-                ? $"{place} has another key than this one"
+                ? $"{place} has another key than this one, or is no cluster port such as 2552"
                 : $"{place} asks for a key: name the instance's key file by --key or EOS_KEYTAB",
             IsRefused: true
         );

@@ -160,6 +160,8 @@ public sealed class TlsTransport : Transport
         var socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
+            if (ip.Equals(IPAddress.IPv6Any))
+                socket.DualMode = true;
             // Not ReuseAddress: .NET makes that SO_REUSEPORT too, and two systems would share the port.
             socket.Bind(new IPEndPoint(ip, _settings.Port));
             socket.Listen(_settings.Backlog);
@@ -222,6 +224,8 @@ public sealed class TlsTransport : Transport
             if (Interlocked.Increment(ref _unproven) > MaxUnauthenticated)
                 throw new RefusedException("too many connections are being opened");
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
+            if (remote.Address.IsIPv4MappedToIPv6)
+                remote.Address = remote.Address.MapToIPv4();
             caller = remote.Address.ToString();
             socket.NoDelay = true;
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);

@@ -19,6 +19,12 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>`host:port` of its `root://` endpoint, and after a comma the same by its alias.</summary>
     public string RootAddresses { get; init; } = "";
 
+    /// <summary>The SHA-256 fingerprint of the instance's own certificate authority. Empty: it uses none.</summary>
+    public string Authority { get; init; } = "";
+
+    /// <summary>When its TLS certificate expires, in seconds since 1970. 0: it has none.</summary>
+    public uint CertificateExpires { get; init; }
+
     /// <summary>The format that its data folder is marked with.</summary>
     public int Format { get; init; }
 
@@ -92,6 +98,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             ("folder", IsFolderOpen ? "open" : ""),
             ("console", ConsoleUrl),
             ("root", RootAddresses),
+            ("authority", Authority),
+            ("certificate", CertificateExpires),
             ("uplink", HasUplink ? "yes" : ""),
             ("member", MemberTrouble),
             ("voters", Voters),
@@ -118,6 +126,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             Problem = Text("problem"),
             IsRedisOpen = Text("redis") == "open",
             IsFolderOpen = Text("folder") == "open",
+            Authority = Text("authority"),
+            CertificateExpires = Number("certificate"),
             HasUplink = Text("uplink") == "yes",
             MemberTrouble = Text("member"),
             Voters = Text("voters"),

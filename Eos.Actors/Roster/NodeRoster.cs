@@ -32,6 +32,9 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     /// <summary>The last status of this node's member of the group. Null: there is none.</summary>
     public Func<Raft.RaftNodeProtocol.MemberStatus?> Member { get; set; } = () => null;
 
+    /// <summary>When the certificate of its ports expires, in seconds since 1970. 0: it has none.</summary>
+    public Func<uint> CertificateExpires { get; init; } = () => 0;
+
     /// <summary>Kept by this node's gateway, if it has one.</summary>
     public LinkedNodes Linked { get; } = new();
 
@@ -115,6 +118,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             Signs = signing.Current.Id,
             AlsoAccepts = signing.Previous?.Id ?? 0,
             Problem = _problem,
+            CertificateExpires = CertificateExpires(),
         };
         if (Member() is { } member)
             info = info.WithMember(member);

@@ -23,6 +23,9 @@ internal sealed record RosterState(
     ImmutableHashSet<Incarnation> Living
 )
 {
+    /// <summary>The rows of the join tokens.</summary>
+    public const string JoinRows = "join/";
+
     /// <summary>The places of the group's members, with blanks between, as its leader has written them down.</summary>
     public const string MembersRow = "qdb/members";
 

@@ -96,7 +96,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         {
             rows = rows.SetItem(_key, DeletionRows.Encode(own));
             _isAsking = true;
-            _node.Instance.Tell(new InstanceProtocol.WriteRow(_key, rows[_key]));
+            _node.Instance.Tell(new InstanceProtocol.WriteRows(_key, rows[_key]));
         }
 
         var running = _node.Nodes().Select(node => $"{node.Host}:{node.Port}").Append(_node.Place).ToHashSet();

@@ -16,11 +16,11 @@ internal sealed class Printing
         return printing;
     }
 
-    /// <summary>The form asked for behind the command, else the one before it.</summary>
+    /// <summary>The form asked for behind the command, else the one before it. JSON wins, as in EOS.</summary>
     public Form Form(ParseResult parsed, Session session)
     {
         var form =
-            parsed.GetValue(_json) ? Cli.Form.Json
+            parsed.GetValue(_json) || session.Options.Form == Cli.Form.Json ? Cli.Form.Json
             : parsed.GetValue(_monitoring) ? Cli.Form.Monitoring
             : session.Options.Form;
         session.Options = session.Options with { Form = form };

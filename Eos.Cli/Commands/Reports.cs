@@ -67,14 +67,7 @@ internal static class Reports
             {
                 var form = printing.Form(parsed, session);
                 var arguments = operands.SelectMany(w => parsed.GetResult(w)?.Tokens.Select(t => t.Value) ?? []);
-                var options = flags
-                    .Where(f => parsed.GetResult(f) is { Implicit: false })
-                    .Select(f =>
-                        KeyValuePair.Create(
-                            f.Name.TrimStart('-'),
-                            parsed.GetResult(f)!.Tokens is [var value, ..] ? value.Value : ""
-                        )
-                    );
+                var options = OptionsOf(parsed, flags);
                 var report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
                 for (var retries = 15; retries > 0 && isProvisional?.Invoke(report) == true; retries--)
                 {
@@ -86,6 +79,17 @@ internal static class Reports
             }
         );
     }
+
+    /// <summary>The options that were given, by their names without dashes.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> OptionsOf(ParseResult parsed, Option[] flags) =>
+        flags
+            .Where(f => parsed.GetResult(f) is { Implicit: false })
+            .Select(f =>
+                KeyValuePair.Create(
+                    f.Name.TrimStart('-'),
+                    parsed.GetResult(f)!.Tokens is [var value, ..] ? value.Value : ""
+                )
+            );
 
     /// <summary>Tells on standard error what was not done; how many that are.</summary>
     public static int Complain(Session session, Report report)

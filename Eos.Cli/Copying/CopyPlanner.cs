@@ -11,6 +11,7 @@ namespace Eos.Cli.Copying;
 internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth = null, Action<TreePart>? heard = null)
 {
     private readonly List<Place> _directories = [];
+    private readonly List<PrivateDirectory> _private = [];
     private readonly List<FileCopy> _files = [];
     private readonly List<EosException> _skipped = [];
 
@@ -46,7 +47,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
                 _skipped.Add(problem); // the others go on
             }
         }
-        return new(_directories, _files, _skipped);
+        return new(_directories, _files, _skipped) { Private = _private };
     }
 
     private Task Stream(Place source, Place target, bool intoDirectory)
@@ -73,7 +74,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
 
     private void Walk(DirectoryInfo folder, Place to, uint level)
     {
-        _directories.Add(to);
+        AddDirectory(to, OperatingSystem.IsWindows() ? null : (uint)folder.UnixFileMode, null);
         if (level == depth)
             return;
         var entries = new List<FileSystemInfo>();
@@ -146,6 +147,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
                 (long)entry.Size,
                 entry.Checksum,
                 entry.Attributes.Times.Modified,
+                entry.Attributes.Mode,
                 intoDirectory ? target.Below(source.Name) : target
             );
             return;
@@ -170,7 +172,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
                     if (to.Kind == PlaceKind.Remote && relative.Split('/').Any(HiddenNames.IsInternal))
                         continue;
                     if (row.File is not { } file)
-                        _directories.Add(to.Below(relative));
+                        AddDirectory(to.Below(relative), row.Directory?.Mode, row.Directory?.Owner.Gid);
                     else
                         Add(
                             from.Below(relative),
@@ -178,6 +180,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
                             (long)file.Content.Size,
                             file.Content.Checksum,
                             file.Times.Modified,
+                            file.Mode,
                             to.Below(relative)
                         );
                 }
@@ -190,8 +193,20 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     /// <summary>
     /// Of a link what it points to is copied; how much that is, and its checksum, is known when it is read.
     /// </summary>
-    private void Add(Place from, bool isLink, long size, Checksum checksum, Instant modified, Place to) =>
-        _files.Add(new(from, to, isLink ? null : size, isLink ? Checksum.None : checksum, modified));
+    private void Add(Place from, bool isLink, long size, Checksum checksum, Instant modified, uint mode, Place to) =>
+        _files.Add(
+            new(from, to, isLink ? null : size, isLink ? Checksum.None : checksum, modified)
+            {
+                Mode = isLink ? null : mode,
+            }
+        );
+
+    private void AddDirectory(Place to, uint? mode, uint? gid)
+    {
+        _directories.Add(to);
+        if (mode is { } known && DirectoryCopies.IsPrivate(known))
+            _private.Add(new(to, known, gid));
+    }
 
     private Place Root(Place source, Place target, bool intoDirectory)
     {

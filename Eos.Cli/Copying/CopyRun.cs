@@ -44,6 +44,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         try
         {
             var directories = new TargetDirectories(session, copier.MakeFolder, jobs);
+            await directories.MakePrivateAsync(plan.Private, cancel);
             await directories.MakeAsync(plan.Directories, cancel);
             foreach (var lost in directories.Failures)
                 Fail(tally, lost);
@@ -68,7 +69,8 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         var started = TimeProvider.System.GetTimestamp();
         if (Traces)
             Trace(
-                $"{file.From} => {file.To} begins, {file.Size?.ToString(CultureInfo.InvariantCulture) ?? "unknown"} bytes"
+                $"{file.From} => {file.To} begins, "
+                    + $"{file.Size?.ToString(CultureInfo.InvariantCulture) ?? "unknown"} bytes"
             );
         try
         {

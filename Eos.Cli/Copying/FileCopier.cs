@@ -28,6 +28,7 @@ internal sealed record Copied(long Size, Checksum Checksum);
 internal sealed partial class FileCopier(EosClient client, Terminal terminal, CopyRules rules)
 {
     private const int BufferSize = 1 << 20;
+    private const uint GroupAndOthers = 0x3f;
 
     private int _parts;
 
@@ -74,7 +75,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
                 (PlaceKind.Remote, PlaceKind.Local) => DownloadAsync(copy, progress, cancel),
                 (PlaceKind.Remote, PlaceKind.Stream) => GetAsync(copy, terminal.RawOutput, progress, cancel),
                 (PlaceKind.Remote, PlaceKind.Remote) => PipedAsync(
-                    copy,
+                    With(copy, "eos.copyof", copy.From.Path),
                     progress,
                     (target, token) => GetAsync(copy, target, new Progress<long>(), token),
                     cancel
@@ -106,8 +107,22 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         var modified = rules.PreserveTimes
             ? Instant.From(File.GetLastWriteTimeUtc(file.SafeFileHandle))
             : copy.Modified;
+        if (
+            !OperatingSystem.IsWindows()
+            && copy.Size is not null
+            && File.GetUnixFileMode(file.SafeFileHandle) is var mode
+            && !mode.HasFlag(UnixFileMode.OtherRead)
+        )
+            copy = With(copy, "eos.source-mode", Convert.ToString((int)mode, 8));
         return await PutAsync(source, copy with { Size = source.Known, Modified = modified }, progress, cancel);
     }
+
+    /// <summary>Tells the instance about the source, so that it keeps a private file private.</summary>
+    private static FileCopy With(FileCopy copy, string option, string value) =>
+        copy with
+        {
+            To = copy.To with { Query = copy.To.Query.SetItem(option, value) },
+        };
 
     /// <summary>Missing directories above the target are made, as by `root://`.</summary>
     private async Task<T> WithParentsAsync<T>(
@@ -199,6 +214,8 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
                 )
             )
             {
+                if ((copy.Mode & GroupAndOthers) == 0 && !OperatingSystem.IsWindows())
+                    File.SetUnixFileMode(target.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 copied =
                     parts == 1
                         ? await GetAsync(copy, target, progress, cancel)

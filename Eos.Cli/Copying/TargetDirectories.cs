@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Cli.Copying;
@@ -26,13 +27,23 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
         return false;
     }
 
+    /// <summary>
+    /// Level by level, so that none is made as the parent of another. One that exists keeps its mode.
+    /// </summary>
+    public async Task MakePrivateAsync(IReadOnlyList<PrivateDirectory> directories, CancellationToken cancel)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = cancel };
+        foreach (var level in directories.GroupBy(d => d.To.Path.Count('/')).OrderBy(level => level.Key))
+            await Parallel.ForEachAsync(level.Where(d => !IsLost(d.To.Path)), options, MakePrivateAsync);
+    }
+
     public async Task MakeAsync(IReadOnlyList<Place> directories, CancellationToken cancel)
     {
         foreach (var local in directories.Where(d => d.Kind == PlaceKind.Local && !IsLost(d.Path)))
             MakeLocal(local.Path);
 
         var remote = directories
-            .Where(d => d.Kind == PlaceKind.Remote)
+            .Where(d => d.Kind == PlaceKind.Remote && !IsLost(d.Path))
             .Select(d => d.Path)
             .ToHashSet(StringComparer.Ordinal);
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = cancel };
@@ -62,11 +73,34 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
         }
     }
 
-    private void MakeLocal(string path)
+    private async ValueTask MakePrivateAsync(PrivateDirectory directory, CancellationToken cancel)
+    {
+        var path = directory.To.Path;
+        if (directory.To.Kind == PlaceKind.Local)
+        {
+            MakeLocal(path, isPrivate: true);
+            return;
+        }
+        try
+        {
+            await session.Client.MakeDirectoryAsync(RemotePath.Parent(path), parents: true, cancel: cancel);
+            await session.Client.CopyDirectoryAsync(path, directory.Mode, directory.Gid, cancel);
+        }
+        catch (EosException failure) when (failure.Why != Errno.NoNetwork)
+        {
+            if (failure.Why != Errno.Exists)
+                _failed[path] = failure;
+        }
+    }
+
+    private void MakeLocal(string path, bool isPrivate = false)
     {
         try
         {
+            var isNew = !Directory.Exists(path);
             makeLocal(path);
+            if (isPrivate && isNew && !OperatingSystem.IsWindows())
+                File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

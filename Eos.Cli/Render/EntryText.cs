@@ -34,7 +34,7 @@ internal static class EntryText
     {
         var line = new StringBuilder();
         if (style.Inode)
-            line.Append(Inode(entry).ToString(CultureInfo.InvariantCulture).PadLeft(16)).Append(' ');
+            line.Append(Inode(entry).ToString(CultureInfo.InvariantCulture).PadRight(16)).Append(' ');
         if (style.Checksum)
             line.Append(entry.Checksum.Hex.PadRight(34)).Append(' ');
         if (style.Copies)

@@ -54,7 +54,8 @@ internal static class FileInfoJson
             json.WriteEndObject();
         });
 
-    public static string Write(DirectoryInformation info) =>
+    /// <param name="children">Null: they are left out.</param>
+    public static string Write(DirectoryInformation info, IReadOnlyList<Entry>? children) =>
         Pairs.JsonText(json =>
         {
             var directory = info.Directory;
@@ -77,8 +78,40 @@ internal static class FileInfoJson
             Time(json, "tmtime", info.Tree.Modified);
             json.WriteBoolean("detached", false);
             Attributes(json, directory.Attributes);
+            if (children is not null)
+            {
+                json.WriteStartArray("children");
+                foreach (var child in children)
+                    Child(json, info, child);
+                json.WriteEndArray();
+            }
             json.WriteEndObject();
         });
+
+    private static void Child(Utf8JsonWriter json, DirectoryInformation parent, Entry child)
+    {
+        var (mode, owner, times, _) = child.Attributes;
+        json.WriteStartObject();
+        Common(
+            json,
+            RemotePath.Join(parent.Path, child.Name),
+            child.Id,
+            EntryText.Inode(child),
+            parent.Directory.Id,
+            owner,
+            mode,
+            times
+        );
+        json.WriteNumber(child.Kind == EntryKind.Directory ? "treesize" : "size", child.Size);
+        if (child.Kind == EntryKind.Link)
+            json.WriteString("target", child.Target);
+        if (child.Kind == EntryKind.File)
+        {
+            json.WriteString("checksumtype", child.Checksum.Type.Name());
+            json.WriteString("checksumvalue", child.Checksum.Hex);
+        }
+        json.WriteEndObject();
+    }
 
     private static void Location(Utf8JsonWriter json, FileInformation info, FsId fs, IReadOnlyList<ReplicaState> seen)
     {

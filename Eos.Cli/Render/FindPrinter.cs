@@ -130,7 +130,7 @@ internal abstract class FindPrinter(TextWriter output)
                         InfoOf(row, views) switch
                         {
                             FileInformation file => FileInfoJson.Write(file),
-                            var directory => FileInfoJson.Write((DirectoryInformation)directory),
+                            var directory => FileInfoJson.Write((DirectoryInformation)directory, null),
                         }
                     )
             );

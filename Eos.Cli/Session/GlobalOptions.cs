@@ -32,6 +32,9 @@ internal sealed record GlobalOptions
     /// <summary>The same nodes, if they were named by `http://` or `https://`. Then no key is used.</summary>
     public IReadOnlyList<Uri> Urls { get; init; } = [];
 
+    /// <summary>The stored login that the connection uses; null: none.</summary>
+    public SavedLogin? Login { get; init; }
+
     /// <summary>PEM files with the user's certificate and its key; null: none.</summary>
     public (string Certificate, string? Key)? CertificateFiles { get; init; }
 

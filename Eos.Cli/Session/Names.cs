@@ -6,7 +6,8 @@ namespace Eos.Cli;
 
 /// <summary>Names of users and groups as this machine knows them; a number without a name stays a number.</summary>
 /// <param name="asksSystem">Whom the files do not know, the C library is asked for.</param>
-internal sealed class Names(string passwd, string group, bool asksSystem = false)
+/// <param name="accounts">The instance's own users; null: they are not known.</param>
+internal sealed class Names(string passwd, string group, bool asksSystem = false, AccountNames? accounts = null)
 {
     private readonly Lazy<ConcurrentDictionary<uint, string>> _users = new(() => Read(passwd));
     private readonly Lazy<ConcurrentDictionary<uint, string>> _groups = new(() => Read(group));
@@ -16,30 +17,46 @@ internal sealed class Names(string passwd, string group, bool asksSystem = false
     /// </summary>
     public static Names OfThisMachine { get; } = new("/etc/passwd", "/etc/group", asksSystem: true);
 
-    public string User(uint uid) => Name(_users.Value, uid, SystemUsers.User);
+    public Names With(AccountNames others) => new(passwd, group, asksSystem, others);
 
-    public string Group(uint gid) => Name(_groups.Value, gid, SystemUsers.Group);
+    public string User(uint uid) => Name(_users.Value, uid, SystemUsers.User, id => accounts?.User(id));
+
+    public string Group(uint gid) => Name(_groups.Value, gid, SystemUsers.Group, id => accounts?.Group(id));
 
     /// <summary>The number of a name, or of a number; null for neither.</summary>
-    public uint? Uid(string nameOrNumber) => Number(_users, nameOrNumber, SystemUsers.Uid);
+    public uint? Uid(string nameOrNumber) => Number(_users, nameOrNumber, SystemUsers.Uid, name => accounts?.Uid(name));
 
     /// <inheritdoc cref="Uid"/>
-    public uint? Gid(string nameOrNumber) => Number(_groups, nameOrNumber, SystemUsers.Gid);
+    public uint? Gid(string nameOrNumber) =>
+        Number(_groups, nameOrNumber, SystemUsers.Gid, name => accounts?.Gid(name));
 
     /// <summary>What the library said is kept: a listing asks for the same few again and again.</summary>
-    private string Name(ConcurrentDictionary<uint, string> names, uint id, Func<uint, string?> ask) =>
-        names.GetOrAdd(id, number =>
-            (asksSystem ? ask(number) : null) ?? number.ToString(CultureInfo.InvariantCulture)
+    private string Name(
+        ConcurrentDictionary<uint, string> names,
+        uint id,
+        Func<uint, string?> ask,
+        Func<uint, string?> askInstance
+    ) =>
+        (accounts is { TakePrecedence: true } ? askInstance(id) : null)
+        ?? names.GetOrAdd(id, number =>
+            (asksSystem ? ask(number) : null) ?? askInstance(number) ?? number.ToString(CultureInfo.InvariantCulture)
         );
 
-    private uint? Number(Lazy<ConcurrentDictionary<uint, string>> names, string nameOrNumber, Func<string, uint?> ask)
+    private uint? Number(
+        Lazy<ConcurrentDictionary<uint, string>> names,
+        string nameOrNumber,
+        Func<string, uint?> ask,
+        Func<string, uint?> askInstance
+    )
     {
         if (uint.TryParse(nameOrNumber, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
             return id;
+        if (accounts is { TakePrecedence: true } && askInstance(nameOrNumber) is { } stored)
+            return stored;
         foreach (var (number, name) in names.Value)
             if (name == nameOrNumber)
                 return number;
-        return asksSystem ? ask(nameOrNumber) : null;
+        return (asksSystem ? ask(nameOrNumber) : null) ?? askInstance(nameOrNumber);
     }
 
     private static ConcurrentDictionary<uint, string> Read(string file)

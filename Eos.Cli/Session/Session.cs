@@ -18,7 +18,11 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
 
     public Terminal Terminal => terminal;
     public TextWriter Out => terminal.Out;
-    public Names Names => names;
+
+    /// <summary>Whether the instance is asked for the names of its own users.</summary>
+    public bool UsesAccounts { get; init; }
+
+    public Names Names => field ??= UsesAccounts ? names.With(new AccountNames(this)) : names;
     public IClock Clock { get; init; } = SystemClock.Instance;
 
     /// <summary>Of the line in hand.</summary>

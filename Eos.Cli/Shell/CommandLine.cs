@@ -91,7 +91,8 @@ internal sealed class CommandLine
             _session.Options = _session.Standing with { Form = _globals.FormOf(parsed, _session.Standing) };
             if (problem is not null)
                 throw new EosException(problem.Why, problem.Text);
-            _session.Options = _globals.Read(parsed, _session.Standing, inShell, _session.Names);
+            _session.Options = _globals.Read(parsed, _session.Standing, inShell);
+            _session.Options = _globals.WithRole(parsed, _session.Options, inShell, _session.Names);
             if (!inShell)
                 _session.Standing = _session.Options;
             if (token is not null)

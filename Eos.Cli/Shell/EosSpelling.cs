@@ -54,7 +54,7 @@ internal static class EosSpelling
         option[0] switch
         {
             "-h" => ["--help"],
-            "-v" or "--version" => ["version"],
+            "-v" or "--version" => ["version", VersionCommand.InstanceIsOptional],
             var mgm when IsMgm(mgm) => ["--mgm", mgm],
             _ => option,
         };

@@ -98,7 +98,7 @@ internal sealed class GlobalArguments
     /// The options of one line. In a shell, what is not said again stays as it stands, and the connection cannot
     /// change.
     /// </summary>
-    public GlobalOptions Read(ParseResult parsed, GlobalOptions standing, bool inShell, Names names)
+    public GlobalOptions Read(ParseResult parsed, GlobalOptions standing, bool inShell)
     {
         var common = standing with
         {
@@ -106,10 +106,7 @@ internal sealed class GlobalArguments
             StopsOnError = standing.StopsOnError || parsed.GetValue(_stopOnError),
             Silent = standing.Silent || parsed.GetValue(_silent),
             Form = FormOf(parsed, standing),
-            Claim = ClaimOf(parsed, inShell ? standing.Claim : null, names) with
-            {
-                Comment = parsed.GetValue(_comment) ?? "",
-            },
+            Claim = ClaimOf(parsed, inShell ? standing.Claim : null) with { Comment = parsed.GetValue(_comment) ?? "" },
         };
         if (inShell)
             return common;
@@ -118,7 +115,7 @@ internal sealed class GlobalArguments
         var choosesNetwork = parsed.GetValue(_key) is not null || parsed.GetValue(_mgm) is not null;
         var socket = parsed.GetValue(_socket);
         var urls = GlobalOptions.ParseUrls(mgm ?? "");
-        return common with
+        var options = common with
         {
             Urls = urls,
             CertificateFiles = Variable("X509_USER_CERT") is { } file ? (file, Variable("X509_USER_KEY")) : null,
@@ -136,6 +133,32 @@ internal sealed class GlobalArguments
             ),
             MayLeaveSockets = socket is null,
         };
+
+        // The credential goes only to the nodes that it is from.
+        var namesOther = (socket ?? key ?? Variable("EOS_SOCKET") ?? mgm) is not null && urls.Count == 0;
+        return
+            !namesOther
+            && options.CertificateFiles is null
+            && SavedLogin.Read() is { } login
+            && urls.All(login.Nodes.Contains)
+            ? login.ApplyTo(options)
+            : options;
+    }
+
+    /// <summary>Adds the role of the line, or of the environment. The instance may be asked for its names.</summary>
+    public GlobalOptions WithRole(ParseResult parsed, GlobalOptions options, bool inShell, Names names)
+    {
+        var role = parsed.GetValue(_role);
+        if (inShell && role is not { Length: 2 })
+            return options;
+        var named = GlobalOptions.ClaimOf(
+            role?.ElementAtOrDefault(0) ?? Variable("EOSUSER"),
+            role?.ElementAtOrDefault(1),
+            "",
+            names
+        );
+        var gid = named.RoleGid ?? (Posix.Gid != 0 && Variable("EOS_NEWGRP") is not null ? Posix.Gid : null);
+        return options with { Claim = options.Claim with { RoleUid = named.RoleUid, RoleGid = gid } };
     }
 
     /// <summary>A line of a shell runs on the shell's connection, so it must not name another instance.</summary>
@@ -156,26 +179,18 @@ internal sealed class GlobalArguments
     /// <summary>
     /// The caller: as it stands in a shell, else as the environment says, and over both what the line says.
     /// </summary>
-    private Claim ClaimOf(ParseResult parsed, Claim? standing, Names names)
+    private Claim ClaimOf(ParseResult parsed, Claim? standing)
     {
-        var role = parsed.GetValue(_role);
-        var app = parsed.GetValue(_app);
-        if (standing is not null && role is not { Length: 2 })
-            return standing with { App = app ?? standing.App };
-        var name = role?.ElementAtOrDefault(0) ?? Variable("EOSUSER");
-        var claim = GlobalOptions.ClaimOf(
-            name,
-            role?.ElementAtOrDefault(1),
-            app ?? standing?.App ?? Variable("EOSAPP") ?? "",
-            names
-        );
-        claim = claim with { Token = Variable("EOSAUTHZ") ?? "" };
-        return claim.RoleGid is null && Posix.Gid != 0 && Variable("EOS_NEWGRP") is not null
-            ? claim with
+        var app = parsed.GetValue(_app) ?? standing?.App ?? Variable("EOSAPP") ?? "";
+        return standing is not null
+            ? standing with
             {
-                RoleGid = Posix.Gid,
+                App = app,
             }
-            : claim;
+            : GlobalOptions.ClaimOf(null, null, app, Names.OfThisMachine) with
+            {
+                Token = Variable("EOSAUTHZ") ?? "",
+            };
     }
 
     private static string? Variable(string name) =>

@@ -5,15 +5,17 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Eos.Host.Callers;
 
-/// <summary>Where a port of `root://` or WebDAV listens.</summary>
+/// <summary>Where a port listens.</summary>
 /// <param name="setting">The key that chooses the port.</param>
 /// <param name="defaultPort">
 /// The port of nodes that do not choose. Several may run on one machine: it is given up for any free one.
+/// Null: the port never gives way.
 /// </param>
-internal sealed class DefaultEndPoint(IPAddress address, int port, string setting, int defaultPort)
+internal sealed class DefaultEndPoint(IPAddress address, int port, string setting, int? defaultPort = null)
     : IPEndPoint(address, port)
 {
     /// <exception cref="EosException">EBUSY: another process has the port that was chosen.</exception>
+    /// <exception cref="IOException">The same for a port that never gives way.</exception>
     public Socket Listen()
     {
         try
@@ -22,9 +24,20 @@ internal sealed class DefaultEndPoint(IPAddress address, int port, string settin
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            return Port == defaultPort
-                ? Listen(new IPEndPoint(Address, 0))
-                : throw new EosException(Errno.Busy, $"port {Port} is in use by another process ({setting})");
+            if (Port == defaultPort)
+                return Listen(new IPEndPoint(Address, 0));
+            var text = $"port {Port} is in use by another process ({setting})";
+            throw defaultPort is null ? new IOException(text) : new EosException(Errno.Busy, text);
+        }
+        catch (SocketException e)
+            when (e.SocketErrorCode
+                    is SocketError.AccessDenied
+                        or SocketError.AddressNotAvailable
+                        or SocketError.AddressFamilyNotSupported
+            )
+        {
+            var key = e.SocketErrorCode == SocketError.AccessDenied ? setting : "eos.http.bind";
+            throw new EosException(Errno.Invalid, $"the node can't listen at {this} ({key}): {e.Message}");
         }
     }
 

@@ -6,6 +6,7 @@ using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Eos.Host.Http;
 
@@ -19,14 +20,12 @@ internal static class HttpCaller
 
     private const string Bearer = "Bearer ";
 
-    private static readonly OwnerNames Users = new();
-
     /// <summary>
     /// The same with what a web front end says: its key, and the user for whom it asks. The gateway lets only sudoers
     /// act for others.
     /// </summary>
     /// <exception cref="EosException">EACCES.</exception>
-    public static async ValueTask<CallerCredentials> ReadWithFrontEndAsync(HttpContext http)
+    public static async ValueTask<CallerCredentials> ReadWithFrontEndAsync(HttpContext http, OwnerNames names)
     {
         var headers = http.Request.Headers;
         var credentials = Read(http) with { Key = headers[FrontEndHeader].ToString() };
@@ -37,21 +36,21 @@ internal static class HttpCaller
         if (!headers.TryGetValue("Remote-User", out var named))
             return credentials;
 
-        var users = await Users.ReadAsync();
+        var users = await names.ReadAsync();
         if (users.Uid(named.ToString().Split('@')[0]) is not (> 0 and var uid))
             throw new EosException(Errno.AccessDenied, $"Remote-User: '{named}' is no user of this node, or root");
-        return credentials with
-        {
-            RoleUid = uid,
-            RoleGid = users.Find(users.User(uid))?.Gid ?? VirtualIdentity.NobodyId,
-        };
+        return credentials with { RoleUid = uid, RoleGid = users.PrimaryGroupOf(uid) };
     }
 
     public static CallerCredentials Read(HttpContext http)
     {
         var header = http.Request.Headers.Authorization.ToString();
         var host = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
-        return new CallerCredentials(http.Request.Scheme, host, IdentityOf(http.Features))
+        return new CallerCredentials(
+            http.Request.Scheme,
+            host,
+            IsProxied(http) ? ClientIdentity.Nobody : IdentityOf(http.Features)
+        )
         {
             Token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
                 ? header[Bearer.Length..].Trim()
@@ -59,6 +58,17 @@ internal static class HttpCaller
             App = http.Request.Query["eos.app"].ToString(),
         };
     }
+
+    /// <summary>A trusted proxy has passed the request on. Its own certificate is not the caller's.</summary>
+    public static bool IsProxied(HttpContext http) =>
+        http.Request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalForHeaderName)
+        || http.Request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalProtoHeaderName);
+
+    /// <summary>Whether a secret may travel with the request: it has TLS, or comes from this machine.</summary>
+    public static bool IsPrivate(HttpContext http) =>
+        http.Request.IsHttps
+        || IPAddress.IsLoopback(http.Connection.RemoteIpAddress!)
+        || http.Connection.RemoteIpAddress!.Equals(http.Connection.LocalIpAddress);
 
     public static ClientIdentity IdentityOf(IFeatureCollection connection) =>
         connection.Get<ClientIdentity>() ?? ClientIdentity.Nobody;

@@ -34,13 +34,16 @@ public sealed class HttpDoors : IAsyncDisposable
     private PeerPort? _peers;
     private ContentsRelay? _relay;
     private NodeLogins? _logins;
+    private AccountLogins? _accounts;
     private WaitingFiles? _waiting;
     private HandleKeeper? _handles;
     private volatile LocalContents? _local;
     private volatile LocalFiles.Node? _localFiles;
 
-    private HttpDoors(HttpSettings settings)
+    private HttpDoors(HttpSettings settings, ILoggerProvider? log)
     {
+        if (settings.Tls is { } tls)
+            Certificate = new(tls, SystemClock.Instance, log?.CreateLogger("tls") ?? NullLogger.Instance);
         _stalled = new StalledReaders(settings.ClientTimeout);
         _blocks = new BlockPool(settings.BlockSize, BlocksKept);
     }
@@ -68,6 +71,9 @@ public sealed class HttpDoors : IAsyncDisposable
 
     /// <summary>Serves the command line of users at the namespace ports; null until the node has a gateway.</summary>
     internal ClientConversations? Clients { get; set; }
+
+    /// <summary>Null: there is no TLS.</summary>
+    internal ServerCertificate? Certificate { get; }
 
     /// <summary>Answers `/join`; null: nodes do not join here.</summary>
     internal RequestDelegate? Join { get; set; }
@@ -97,7 +103,7 @@ public sealed class HttpDoors : IAsyncDisposable
         // transfers block threads of the pool in disk calls; the pool must not wait to grow before it serves others
         ThreadPool.GetMinThreads(out var workers, out var ports);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreads), ports);
-        var endpoints = new HttpDoors(settings);
+        var endpoints = new HttpDoors(settings, log);
         // a ticket counts a little longer than its request is pursued
         var tickets = ticketKey is null
             ? null
@@ -151,6 +157,7 @@ public sealed class HttpDoors : IAsyncDisposable
         _peers?.Dispose();
         _relay?.Dispose();
         _logins?.Dispose();
+        _accounts?.Dispose();
         _metrics.Dispose();
         _meter.Dispose();
     }
@@ -167,9 +174,9 @@ public sealed class HttpDoors : IAsyncDisposable
     )
     {
         var loginLog = log?.CreateLogger("root") ?? NullLogger.Instance;
-        var logins = _logins = new NodeLogins(settings, root, loginLog);
+        var logins = _logins = new NodeLogins(settings, root, Certificate, loginLog);
         var callers = new CallerResolver(tickets, logins.Issuers);
-        var ports = new NamespacePorts(settings, logins.Certificates);
+        var ports = new NamespacePorts(settings, Certificate, logins.Certificates);
         var server = new KestrelServers(settings, _stalled, _blocks, log).Build(ports.All);
         var tape = new TapeEndpoint(client, callers, logins.OfHttp, _meter);
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
@@ -187,13 +194,16 @@ public sealed class HttpDoors : IAsyncDisposable
             var parts = new S3Parts(s3, client, callers, settings.EncryptsContents, SystemClock.Instance)
             {
                 Local = () => _local,
+                Names = settings.Names,
             };
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
         }
 
+        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
+        var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null
-            : new ConsoleEndpoint(new(settings, client, callers, logins.OfHttp, contents, commands), _meter);
+            : new ConsoleEndpoint(new(settings, client, callers, logins.OfHttp, contents, commands, accounts), _meter);
         var report = commands is null ? null : new ResourceReportEndpoint(client, commands, SystemClock.Instance);
         server.UseWebSockets();
         server.Run(http =>
@@ -210,6 +220,8 @@ public sealed class HttpDoors : IAsyncDisposable
                     Errno.AccessDenied,
                     "a page of another site needs a token to change something here"
                 ),
+                LoginEndpoint.Path => login.RunAsync(http),
+                LoginEndpoint.AuthorityPath => login.SendAuthorityAsync(http),
                 SocketFrames.HttpPath => users.RunAsync(http),
                 ResourceReportEndpoint.Path when report is not null => report.RunAsync(http),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
@@ -250,19 +262,18 @@ public sealed class HttpDoors : IAsyncDisposable
         CommandRunner? commands
     )
     {
-        var users = new OwnerNames();
         var left = new LeftFiles();
         var pins = new PinnedReads(root.Alias, SystemClock.Instance);
         return new RootPort(
             root,
             isManager: true,
             settings.ClientTimeout,
-            settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
+            Certificate is null ? null : () => Certificate.Options,
             session => new NameRequests(
                 session,
                 client,
                 callers,
-                users,
+                settings.Names,
                 pins,
                 commands,
                 new(session, left, () => _localFiles)
@@ -293,9 +304,10 @@ public sealed class HttpDoors : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var tls = settings.EncryptsContents ? new ContentsTls(settings, data.Ring) : null;
-        var port = new HttpPort(new IPEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort), listen =>
-            tls?.AddTo(listen)
+        var tls = settings.EncryptsContents ? new ContentsTls(settings, data.Ring, Certificate) : null;
+        var port = new HttpPort(
+            new DefaultEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort, "eos.http.fst-port"),
+            listen => tls?.AddTo(listen)
         );
         var server = new KestrelServers(settings, _stalled, _blocks, log).Build([port]);
         var parts = data.With(_peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring }, server.Logger);
@@ -351,12 +363,12 @@ public sealed class HttpDoors : IAsyncDisposable
             root,
             isManager: false,
             settings.ClientTimeout,
-            settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls),
+            Certificate is null ? null : () => Certificate.Options,
             session => Serve(session, firstHandle: 0, root.MaxFiles),
             log
         )
         {
-            Authorities = new SourceAuthorities(settings.Tls?.Authorities ?? ""),
+            Authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? ""),
             NeedsTls = settings.EncryptsContents,
         };
 

@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Gateway;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
+using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -12,7 +13,7 @@ namespace Eos.Host.Http;
 
 /// <summary>`Authorization: Negotiate` and `Basic`, and the answers that ask clients for them.</summary>
 /// <param name="logins">Null: no ticket of Kerberos counts.</param>
-internal sealed class HttpLogins(Authentications? logins)
+internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
 {
     private const string Negotiate = "Negotiate";
     private const string Basic = "Basic";
@@ -29,7 +30,7 @@ internal sealed class HttpLogins(Authentications? logins)
     /// <exception cref="EosException">EACCES.</exception>
     public async ValueTask<CallerCredentials> ReadAsync(HttpContext http)
     {
-        var credentials = await HttpCaller.ReadWithFrontEndAsync(http);
+        var credentials = await HttpCaller.ReadWithFrontEndAsync(http, names);
         if (LoginOf(http.Request) is { } login)
             return http.Request.IsHttps
                 ? credentials with

@@ -1,6 +1,8 @@
+using System.Net;
 using Akka.Configuration;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
+using Eos.Host.XRootD;
 using Eos.Kernel;
 using Eos.Transfers;
 
@@ -46,6 +48,21 @@ public sealed record HttpSettings(
     /// <summary>Browsers on other machines log in to the console by TLS only.</summary>
     internal bool ConsoleNeedsTls { get; init; } = true;
 
+    /// <summary>Whether the instance is its own certificate authority.</summary>
+    internal bool HasOwnAuthority { get; init; }
+
+    /// <summary>The reverse proxies whose forwarding headers count.</summary>
+    internal IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>Where users reach the namespace port. Null: at the node's own host and port.</summary>
+    internal Uri? PublicUrl { get; init; }
+
+    /// <summary>Null: there is no single sign-on.</summary>
+    internal OidcSettings? Oidc { get; init; }
+
+    /// <summary>The names of users and groups, for all ports.</summary>
+    internal OwnerNames Names { get; init; } = new();
+
     /// <summary>Whether the namespace ports that redirect are open.</summary>
     internal bool ServesHttp { get; init; } = true;
 
@@ -78,6 +95,7 @@ public sealed record HttpSettings(
     public static HttpSettings From(Settings s)
     {
         var tls = HttpTlsSettings.From(s.Section("ssl"));
+        var isAutomatic = s.Flag("ssl.automatic");
         var settings = new HttpSettings(
             s.Text("bind"),
             s.Int("mgm-port"),
@@ -92,11 +110,25 @@ public sealed record HttpSettings(
             s.Duration("burst")
         )
         {
-            Tls = s.Flag("enable-ssl") ? tls : null,
-            EncryptsContents = s.Flag("encrypt-contents"),
+            Tls = s.Flag("enable-ssl") || isAutomatic ? tls : null,
+            EncryptsContents = s.Flag("encrypt-contents") || isAutomatic,
+            HasOwnAuthority = isAutomatic,
+            TrustedProxies =
+            [
+                .. s.Texts("trusted-proxies")
+                    .Select(text =>
+                        NetworkText.Parse(text)
+                        ?? throw new ConfigurationException(
+                            $"eos.http.trusted-proxies has '{text}': addresses or networks, such as 10.1.0.0/16"
+                        )
+                    ),
+            ],
+            PublicUrl = UrlOf(s.Text("public-url")),
             ConsoleNeedsTls = s.Flag("console-needs-tls"),
             StripePatience = s.Duration("stripe-timeout"),
         };
+        if (!IPAddress.TryParse(settings.Bind, out _))
+            throw new ConfigurationException($"eos.http.bind is '{settings.Bind}': an address, such as 0.0.0.0 or ::");
         if (settings.Burst < TimeSpan.FromMilliseconds(1))
             throw new ConfigurationException($"eos.http.burst is {settings.Burst}: at least 1 ms");
         if (settings.StripePatience < TimeSpan.FromMilliseconds(1))
@@ -112,4 +144,10 @@ public sealed record HttpSettings(
                 throw new ConfigurationException($"eos.http: {port} is no port");
         return settings;
     }
+
+    private static Uri? UrlOf(string text) =>
+        text.Length == 0 ? null
+        : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/" }
+            ? url
+        : throw new ConfigurationException($"eos.http.public-url is '{text}': https://HOST[:PORT], without a path");
 }

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
@@ -14,12 +13,23 @@ namespace Eos.Host.Http;
 
 /// <summary>TLS of the namespace: `eos.http.ssl`, when `enable-ssl` is on.</summary>
 /// <param name="Port">A port beside that without TLS; 0: any free.</param>
-/// <param name="CertificatePath">A PKCS#12 file with certificate and private key; further certificates in it are
-///     sent with it.</param>
+/// <param name="CertificatePath">A PKCS#12 or PEM file; further certificates in it are sent with the first.</param>
 /// <param name="Authorities">A PEM file with the certificates of those who vouch for clients; empty: no client is
 ///     asked for a certificate.</param>
 public sealed record HttpTlsSettings(int Port, string CertificatePath, string CertificatePassword, string Authorities)
 {
+    /// <summary>The PEM file of the private key. Empty: it is in the file of the certificate.</summary>
+    internal string KeyPath { get; init; } = "";
+
+    /// <summary>The file of the instance's own authority. Empty: certificates are not automatic.</summary>
+    internal string AuthorityPath { get; init; } = "";
+
+    /// <summary>The host names and addresses of an automatic certificate.</summary>
+    internal IReadOnlyList<string> Names { get; init; } = [];
+
+    /// <summary>Who vouches for other servers, beside the authorities of the system.</summary>
+    internal string TrustedForServers => Authorities.Length > 0 ? Authorities : AuthorityPath;
+
     /// <summary>Reads `eos.http.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
     public static HttpTlsSettings From(Settings s)
     {
@@ -28,7 +38,11 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
             s.Text("certificate.path"),
             s.Text("certificate.password"),
             s.Text("authorities")
-        );
+        )
+        {
+            KeyPath = s.Text("certificate.key-path"),
+            Names = s.Texts("names"),
+        };
         return settings.Port is < 0 or > 65535
             ? throw new ConfigurationException($"eos.http.ssl: {settings.Port} is no port")
             : settings;
@@ -39,25 +53,17 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
 internal static class HttpTls
 {
     /// <param name="users">Null: no client is asked for a certificate.</param>
-    /// <exception cref="ConfigurationException">A file can't be read, or has not what it should.</exception>
-    public static HttpsConnectionAdapterOptions CreateOptions(HttpTlsSettings settings, CertificateUsers? users = null)
-    {
-        if (settings.CertificatePath.Length == 0)
-            throw new ConfigurationException("eos.http.enable-ssl needs eos.http.ssl.certificate.path");
-        var all = Read(settings.CertificatePath, path =>
-            X509CertificateLoader.LoadPkcs12CollectionFromFile(path, settings.CertificatePassword)
-        );
-        return new HttpsConnectionAdapterOptions
+    public static TlsHandshakeCallbackOptions CreateOptions(ServerCertificate certificate, CertificateUsers? users) =>
+        new()
         {
-            ServerCertificate = all.FirstOrDefault(c => c.HasPrivateKey)
-                ?? throw new ConfigurationException(
-                    $"{settings.CertificatePath} holds no certificate with a private key"
-                ),
-            ServerCertificateChain = all,
-            SslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-            OnAuthenticate = users is null ? null : (connection, tls) => AskForCertificate(connection, tls, users),
+            OnConnection = hello =>
+            {
+                var tls = certificate.Options;
+                if (users is not null)
+                    AskForCertificate(hello.Connection, tls, users);
+                return ValueTask.FromResult(tls);
+            },
         };
-    }
 
     /// <summary>Null: there is no TLS, or no authority.</summary>
     /// <exception cref="ConfigurationException">The authorities can't be read.</exception>
@@ -71,21 +77,6 @@ internal static class HttpTls
         var authorities = new ClientAuthorities(tls.Authorities, clock);
         var voms = settings.Grid is { } grid ? new VomsSigners(grid.VomsFolder, authorities, clock, log) : null;
         return new CertificateUsers(authorities, voms, clock);
-    }
-
-    /// <summary>The same certificate for protocols that begin TLS by themselves; clients show none there.</summary>
-    public static SslServerAuthenticationOptions CreateServerOptions(HttpTlsSettings settings)
-    {
-        var options = CreateOptions(settings);
-        return new SslServerAuthenticationOptions
-        {
-            EnabledSslProtocols = options.SslProtocols,
-            ServerCertificateContext = SslStreamCertificateContext.Create(
-                options.ServerCertificate!,
-                options.ServerCertificateChain,
-                offline: true
-            ),
-        };
     }
 
     /// <summary>The connection gets the <see cref="ClientIdentity"/> of a certificate as a feature.</summary>
@@ -119,17 +110,5 @@ internal static class HttpTls
                 return false;
             }
         };
-    }
-
-    private static X509Certificate2Collection Read(string path, Func<string, X509Certificate2Collection> read)
-    {
-        try
-        {
-            return read(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            throw new ConfigurationException($"certificates of eos.http can't be read from {path}: {e.Message}", e);
-        }
     }
 }

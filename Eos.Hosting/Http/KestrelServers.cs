@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -43,6 +44,8 @@ internal sealed class KestrelServers(
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         // while this category is on, each request gets a span and a scope that nobody reads
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+        // the node says in one sentence why a start has failed
+        builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
         if (log is not null)
             builder.Logging.AddProvider(log);
         builder
@@ -64,8 +67,25 @@ internal sealed class KestrelServers(
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
         server.Use(HttpConnections.RefuseOrServeAsync);
+        if (settings.TrustedProxies.Count > 0)
+            server.UseForwardedHeaders(Forwarding());
         server.Use(ServeOnOneThread);
         return server;
+    }
+
+    private ForwardedHeadersOptions Forwarding()
+    {
+        var options = new ForwardedHeadersOptions
+        {
+            ForwardedHeaders =
+                ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto | ForwardedHeaders.XForwardedHost,
+            ForwardLimit = null,
+        };
+        options.KnownProxies.Clear();
+        options.KnownIPNetworks.Clear();
+        foreach (var network in settings.TrustedProxies)
+            options.KnownIPNetworks.Add(network);
+        return options;
     }
 
     private static RequestDelegate ServeOnOneThread(RequestDelegate next)

@@ -12,6 +12,9 @@ namespace Eos.Host.Http;
 /// <param name="IsDav">Whether the request arrived at a port that transfers file contents itself.</param>
 internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string Path, bool IsDav)
 {
+    /// <summary>The contents of files pass through this port, because the client can't be sent to another.</summary>
+    public bool IsRelayed => IsDav || HttpCaller.IsProxied(Http);
+
     public HttpRequest Request => Http.Request;
 
     public HttpResponse Response => Http.Response;

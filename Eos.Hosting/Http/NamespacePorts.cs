@@ -1,5 +1,6 @@
 using System.Net;
 using Eos.Host.Authentication;
+using Eos.Host.Callers;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -11,18 +12,22 @@ internal sealed class NamespacePorts
 {
     private readonly DavSettings? _dav;
 
-    public NamespacePorts(HttpSettings settings, CertificateUsers? users)
+    public NamespacePorts(HttpSettings settings, ServerCertificate? certificate, CertificateUsers? users)
     {
         var address = IPAddress.Parse(settings.Bind);
         _dav = settings.Dav;
-        Plain = settings.ServesHttp ? new HttpPort(new IPEndPoint(address, settings.MgmPort)) : null;
+        Plain = settings.ServesHttp
+            ? new HttpPort(new DefaultEndPoint(address, settings.MgmPort, "eos.http.mgm-port"))
+            : null;
         Dav = _dav is null ? null : new HttpPort(_dav.Place(address));
         S3 = settings.S3 is null ? null : new HttpPort(settings.S3.Place(address));
         if (settings.Tls is not { } tls)
             return;
 
-        var options = HttpTls.CreateOptions(tls, users);
-        Secure = settings.ServesHttp ? new HttpPort(new IPEndPoint(address, tls.Port), Encrypt) : null;
+        var options = HttpTls.CreateOptions(certificate!, users);
+        Secure = settings.ServesHttp
+            ? new HttpPort(new DefaultEndPoint(address, tls.Port, "eos.http.ssl.port"), Encrypt)
+            : null;
         SecureDav = _dav is null ? null : new HttpPort(_dav.SecurePlace(address), Encrypt);
         SecureS3 = settings.S3 is null ? null : new HttpPort(settings.S3.SecurePlace(address), Encrypt);
 
@@ -49,10 +54,12 @@ internal sealed class NamespacePorts
     /// <summary>Those that give way to other programs last, lest they take the number of one that does not.</summary>
     public IReadOnlyList<HttpPort> All => [.. new[] { Plain, Secure, Dav, SecureDav, S3, SecureS3 }.OfType<HttpPort>()];
 
-    public bool IsS3(HttpContext http) => http.Connection.LocalPort == (http.Request.IsHttps ? SecureS3 : S3)?.Number;
+    public bool IsS3(HttpContext http) => IsAt(http, S3, SecureS3);
 
     /// <summary>Whether a request has come to a port that takes and gives the bytes itself.</summary>
-    public bool IsDav(HttpContext http) =>
-        _dav is not null
-        && (_dav.IsAtHttpPorts || http.Connection.LocalPort == (http.Request.IsHttps ? SecureDav : Dav)!.Number);
+    public bool IsDav(HttpContext http) => _dav is not null && (_dav.IsAtHttpPorts || IsAt(http, Dav, SecureDav));
+
+    /// <summary>The scheme does not tell the port: a proxy may have ended TLS.</summary>
+    private static bool IsAt(HttpContext http, HttpPort? plain, HttpPort? secure) =>
+        http.Connection.LocalPort == plain?.Number || http.Connection.LocalPort == secure?.Number;
 }

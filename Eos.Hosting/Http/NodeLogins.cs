@@ -9,13 +9,13 @@ namespace Eos.Host.Http;
 internal sealed class NodeLogins : IDisposable
 {
     /// <param name="root">Null: nothing is served by `root://`, and no ticket of Kerberos counts.</param>
-    public NodeLogins(HttpSettings settings, RootSettings? root, ILogger log)
+    public NodeLogins(HttpSettings settings, RootSettings? root, ServerCertificate? certificate, ILogger log)
     {
         var clock = SystemClock.Instance;
         Certificates = HttpTls.CreateUsers(settings, log);
         if (settings.Grid is { } grid)
         {
-            var authorities = new SourceAuthorities(settings.Tls?.Authorities ?? "");
+            var authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? "");
             Issuers = new IssuerTokens(
                 grid,
                 (_, shown, sent, errors) => authorities.Trust(shown, sent, errors),
@@ -26,12 +26,12 @@ internal sealed class NodeLogins : IDisposable
         if (root is not null)
         {
             var gsi =
-                Certificates is not null && root.Authentication.Order.Contains("gsi")
-                    ? new GsiServer(HttpTls.CreateOptions(settings.Tls!).ServerCertificate!, Certificates)
+                Certificates is not null && certificate!.Authority is null && root.Authentication.Order.Contains("gsi")
+                    ? new GsiServer(certificate.Context.TargetCertificate, Certificates)
                     : null;
             OfRoot = new Authentications(root.Authentication, gsi, clock, log, Issuers);
         }
-        OfHttp = new HttpLogins(OfRoot);
+        OfHttp = new HttpLogins(OfRoot, settings.Names);
     }
 
     /// <summary>Null: no client is asked for a certificate.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Akka.Configuration;
 using Eos.Kernel;
+using Eos.Roster;
 
 namespace Eos.Host;
 
@@ -28,7 +29,10 @@ internal sealed class Invitations(
         "eos.raft.timeouts",
     ];
 
-    public const string Prefix = "join/";
+    public const string Prefix = RosterState.JoinRows;
+
+    /// <summary>The file of the instance's certificate authority. Empty: it has none.</summary>
+    public string AuthorityPath { get; init; } = "";
 
     /// <summary>Also forgets the tokens that have expired.</summary>
     public async Task<JoinToken> InviteAsync(TimeSpan life)
@@ -79,6 +83,9 @@ internal sealed class Invitations(
         var shared = Shared.ToImmutableSortedDictionary(name => name, name => config.GetString(name));
         return key.Seal(
             new JoinGrant(await File.ReadAllTextAsync(keytab), shared, present.Remove(request.Place), roles)
+            {
+                Authority = AuthorityPath.Length > 0 ? await File.ReadAllTextAsync(AuthorityPath) : null,
+            }
         );
     }
 

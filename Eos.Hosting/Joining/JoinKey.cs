@@ -19,7 +19,11 @@ internal sealed record JoinGrant(
     ImmutableSortedDictionary<string, string> Settings,
     ImmutableArray<string> Members,
     ImmutableArray<string> Roles
-);
+)
+{
+    /// <summary>The text of the file of the instance's certificate authority. Null: it has none.</summary>
+    public string? Authority { get; init; }
+}
 
 /// <summary>The key of one token. A message is its id, a nonce, a tag and JSON, encrypted by AES-GCM.</summary>
 internal sealed class JoinKey(byte[] bytes)

@@ -42,6 +42,9 @@ public sealed record HostOptions(
           --data DIR        data folder of the node; only one process can use it at a time
           --host NAME       host name or address at which other machines reach the node; default: loopback only, or
                             with --join the address of this machine
+          --bind ADDRESS    address to listen on, if it must be one only; default: all interfaces with --host
+          --tls             make the instance its own certificate authority, and serve files by TLS only
+          --posix           give a new instance POSIX permissions: a file's own mode counts
           --disk PATH       empty folder on a disk for file contents; can be repeated; default: the data folder
           --join TOKEN      join an instance, with a token printed by its newest node or by eos node token
           --rejoin TOKEN    join again with a node that has run before; moves its metadata aside and keeps its disks
@@ -62,6 +65,9 @@ public sealed record HostOptions(
     [
         "--data=",
         "--host=",
+        "--bind=",
+        "--tls",
+        "--posix",
         "--disk=",
         "--join=",
         "--rejoin=",
@@ -76,6 +82,9 @@ public sealed record HostOptions(
     ];
 
     internal string? Host { get; init; }
+
+    /// <summary>The settings that `--bind`, `--tls` and `--posix` stand for. The data folder remembers them.</summary>
+    internal ImmutableDictionary<string, string> Shorthands { get; init; } = [];
 
     internal ImmutableArray<string> Disks { get; init; } = [];
 
@@ -121,6 +130,7 @@ public sealed record HostOptions(
         )
         {
             Host = given["--host"] is { } host ? HostOf(host) : null,
+            Shorthands = ShorthandsIn(given),
             Disks = [.. given.Values("--disk").Select(DiskPaths.Normalize)],
             Token = given.LastOf("--join", "--rejoin") is { } join ? JoinToken.Parse(given[join]!) : null,
             Rejoins = given.LastOf("--join", "--rejoin") == "--rejoin",
@@ -137,10 +147,20 @@ public sealed record HostOptions(
         return options;
     }
 
-    private static string HostOf(string text) =>
+    internal static string HostOf(string text) =>
         Uri.CheckHostName(text) == UriHostNameType.Unknown || text is "0.0.0.0" or "::"
             ? throw new ConfigurationException($"--host takes a name or an address of this machine, not '{text}'")
-            : text;
+            : NodeAddresses.Bracketed(text);
+
+    private static ImmutableDictionary<string, string> ShorthandsIn(ParsedOptions given) =>
+        new[]
+        {
+            (Key: NodeAddresses.BindKey, Value: given["--bind"]),
+            (Key: NodeSetup.TlsKey, Value: given.Has("--tls") ? "on" : null),
+            (Key: NodeSetup.PermissionsKey, Value: given.Has("--posix") ? "posix" : null),
+        }
+            .Where(one => one.Value is not null)
+            .ToImmutableDictionary(one => one.Key, one => one.Value!);
 
     private static string PairOf(string text) =>
         text.IndexOf('=') > 0 ? text : throw new ConfigurationException($"--set needs KEY=VALUE, not '{text}'");

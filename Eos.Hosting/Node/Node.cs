@@ -111,7 +111,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
         }
         catch (Exception e)
         {
-            if (e is Kernel.EosException)
+            if (e is Kernel.EosException or ConfigurationException or IOException)
                 system.Log.Error("the node did not come up: {0}", e.Message);
             else
                 system.Log.Error(e, "the node did not come up");

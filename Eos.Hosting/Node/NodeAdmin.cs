@@ -58,7 +58,10 @@ internal sealed class NodeAdmin
         _rows = new GroupRows(KvGroup.Get(parts.System).Client);
         _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters);
         _memberOrders = new MemberOrders(_names, _members);
-        Invitations = new Invitations(parts.HttpPlace, _rows, _members, config, parts.Folder.Keytab, clock);
+        Invitations = new Invitations(parts.HttpPlace, _rows, _members, config, parts.Folder.Keytab, clock)
+        {
+            AuthorityPath = Self.Authority.Length > 0 ? parts.Folder.Authority : "",
+        };
         var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
         if (parts.Disks is { } disks)
             _backupReceiver = new BackupReceiver(Self.Place, disks, state);

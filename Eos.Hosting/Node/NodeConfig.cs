@@ -14,27 +14,41 @@ namespace Eos.Host;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeConfig
 {
-    internal const string HostKey = "eos.node.host";
+    internal const string HostKey = "eos.node.host",
+        RemotingBindKey = $"{RemotingSection}.hostname";
 
-    /// <summary>A node that has a name for others listens for them.</summary>
-    private static readonly Config Open = ConfigurationFactory.ParseString(
-        "eos { http.bind = \"0.0.0.0\", resp.bind = \"0.0.0.0\" }"
-    );
+    private const string RemotingSection = "akka.remote.dot-netty.tcp";
 
     private static readonly Config Reachable = ConfigurationFactory.ParseString("eos.gateway.reachable = on");
 
     public static Config Build(HostOptions options, DataFolder folder)
     {
         var given = Remembered(options);
-        var settings = HostSettings.From(new Settings(given.SafeWithFallback(Settings.Reference), "eos.node"));
-        var bind = new Settings(given.SafeWithFallback(Settings.Reference), "eos.http").Text("bind");
+
+        var bind = new Settings(given.SafeWithFallback(Listening(given)), "eos.http").Text("bind");
         var own = given
             .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
-            .SafeWithFallback(Derived(options, settings, folder))
-            .SafeWithFallback(given.HasPath(HostKey) ? Open : Config.Empty);
+            .SafeWithFallback(Listening(given))
+            .SafeWithFallback(Derived(options, folder));
         var all = own.SafeWithFallback(NodeKeytab.OpenOrCreate(folder, own))
             .SafeWithFallback(EosNode.GroupConfiguration);
         return Levels(all).WithFallback(all);
+    }
+
+    /// <summary>
+    /// Where the ports listen, unless their own settings say it. A node with a name listens for others.
+    /// </summary>
+    internal static Config Listening(Config given)
+    {
+        var node = new Settings(given.SafeWithFallback(Settings.Reference), "eos.node");
+        var (host, bind) = (node.Text("host"), node.Text("bind"));
+        var (remoting, others) = NodeAddresses.ListeningFor(host, bind);
+        var ports =
+            given.HasPath(HostKey) || bind.Length > 0
+                ? $"eos.http.bind = {Quoted(others)}\neos.resp.bind = {Quoted(others)}"
+                : "";
+        var name = remoting == host ? "" : $"{RemotingSection}.public-hostname = {Quoted(host)}";
+        return ConfigurationFactory.ParseString($"{RemotingBindKey} = {Quoted(remoting)}\n{name}\n{ports}");
     }
 
     /// <summary>The engine's level can't change while it runs: see <see cref="Logs.NodeLogger"/>.</summary>
@@ -46,7 +60,8 @@ public static class NodeConfig
     /// <summary>What stands on the command line and in the file that it names.</summary>
     public static Config Given(HostOptions options)
     {
-        var pairs = options.Host is { } host ? options.Overrides.Prepend($"{HostKey}={host}") : options.Overrides;
+        var pairs = options.Overrides.Reverse().Concat(options.Shorthands.Select(one => $"{one.Key}={one.Value}"));
+        pairs = options.Host is { } host ? pairs.Prepend($"{HostKey}={host}") : pairs;
         var given = pairs.Aggregate(Config.Empty, (all, pair) => all.SafeWithFallback(Pair(pair)));
         if (options.ConfigFile is { } file)
             given = given.SafeWithFallback(SettingsFile.Read(file, Environment.GetEnvironmentVariable));
@@ -88,7 +103,8 @@ public static class NodeConfig
             return;
         throw new EosException(
             Errno.NotSupported,
-            $"an earlier version of Eos runs at {string.Join(", ", earlier)}, which this version can not work with: stop all nodes, then start them with one version. Nothing was changed"
+            $"an earlier version of Eos runs at {string.Join(", ", earlier)}, which this version can not "
+                + "work with: stop all nodes, then start them with one version. Nothing was changed"
         );
     }
 
@@ -112,7 +128,7 @@ public static class NodeConfig
 
     private static string Quoted(string text) => SettingsFile.Quote(text);
 
-    private static Config Derived(HostOptions options, HostSettings settings, DataFolder folder)
+    private static Config Derived(HostOptions options, DataFolder folder)
     {
         var journal = $"connection-string = {Quoted($"Data Source={folder.Journal}")}, provider-name = SQLite.MS";
         return ConfigurationFactory.ParseString(
@@ -122,7 +138,7 @@ public static class NodeConfig
               actor.default-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Hosting"
               cluster.sharding.use-dispatcher = akka.actor.default-dispatcher
               cluster.roles = [{{string.Join(", ", options.Roles.Select(r => $"\"{r}\""))}}]
-              remote.dot-netty.tcp { hostname = "{{settings.Host}}", port = 2552 }
+              remote.dot-netty.tcp.port = 2552
               persistence {
                 journal.sql { {{journal}} }
                 snapshot-store.sql { {{journal}} }

@@ -32,7 +32,8 @@ internal static class NodeMembership
         var info = new NodeInfo(node, name, NodeVersion.Server, Levels.OfThisBuild)
         {
             DataPlace = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
-            ConsoleUrl = ConsoleUrlOf(settings.Host, endpoints),
+            ConsoleUrl = ConsoleUrlOf(system, settings.Host, endpoints),
+            Authority = endpoints.Certificate?.Authority?.Fingerprint ?? "",
             RootAddresses = RootAddressesOf(system, settings.Host, endpoints.RootPort),
             IsRedisOpen = hasRedis && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
             IsFolderOpen = !folder.IsPrivate,
@@ -47,6 +48,8 @@ internal static class NodeMembership
         )
         {
             Given = uplink is null ? null : () => uplink.Roster,
+            CertificateExpires = () =>
+                (uint)Math.Clamp(endpoints.Certificate?.Expires.ToUnixTimeSeconds() ?? 0, 0, uint.MaxValue),
         };
         await roster.JoinAsync(ended);
         KvGroup.Get(system).Format = () => roster.Format;
@@ -54,8 +57,13 @@ internal static class NodeMembership
         return roster;
     }
 
-    private static string ConsoleUrlOf(string host, HttpDoors endpoints)
+    private static string ConsoleUrlOf(ActorSystem system, string host, HttpDoors endpoints)
     {
+        if (
+            endpoints.MgmPort != 0
+            && system.Settings.Config.GetString("eos.http.public-url", "") is { Length: > 0 } url
+        )
+            return new Uri(new Uri(url), $"{ConsoleEndpoint.Path}/").AbsoluteUri;
         var (scheme, port) = endpoints.TlsPort == 0 ? ("http", endpoints.MgmPort) : ("https", endpoints.TlsPort);
         return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleEndpoint.Path}/").Uri.AbsoluteUri;
     }

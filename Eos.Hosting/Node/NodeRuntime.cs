@@ -132,6 +132,7 @@ internal sealed class NodeRuntime(
         var eos = _eos = EosNode.Start(system, [.. options.Roles], () => Keys.Current, null, group, options.Name);
         if (eos.Gateway is { } gateway)
         {
+            _http.Names.Follow(system, eos.Instance);
             _portClient = EosNode.Connect(system, eos, CallerResolver.PortClaim, _http.GatewayTimeout);
             var socket = SocketSettings.From(Section("eos.socket"));
             Endpoints.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
@@ -199,7 +200,29 @@ internal sealed class NodeRuntime(
                 : null,
             Grid = GridSettings.From(Section("eos.grid")),
             Copies = CopySettings.From(Section("eos.grid.copy")),
+            Oidc = OidcSettings.From(Section("eos.oidc")),
+            Tls = http.HasOwnAuthority
+                ? http.Tls! with
+                {
+                    AuthorityPath = folder.Authority,
+                    Names = NamesOf(http),
+                }
+                : http.Tls,
         };
+
+    /// <summary>All names by which clients may reach this node.</summary>
+    private string[] NamesOf(HttpSettings http) =>
+        [
+            settings.Host,
+            "localhost",
+            "127.0.0.1",
+            "::1",
+            .. http.Tls!.Names,
+            .. new[] { http.PublicUrl?.Host, Section("eos.root").Text("alias") }
+                .OfType<string>()
+                .Where(name => name.Length > 0),
+            .. Section("eos.s3").Texts("domains").SelectMany(domain => new[] { domain, $"*.{domain}" }),
+        ];
 
     private void WarnIfMoved(int wanted, int port)
     {

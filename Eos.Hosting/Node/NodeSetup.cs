@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
+using Eos.Host.Authentication;
 using Eos.Kernel;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
@@ -13,7 +14,9 @@ namespace Eos.Host;
 internal sealed class NodeSetup(HostOptions options, DataFolder folder)
 {
     public const string PortKey = "akka.remote.dot-netty.tcp.port",
-        ClusterKey = "eos.qdb.cluster";
+        ClusterKey = "eos.qdb.cluster",
+        TlsKey = "eos.http.ssl.automatic",
+        PermissionsKey = "eos.gateway.permissions";
 
     private const string FilesystemsKey = "eos.fst.filesystems",
         InstanceKey = "eos.instance";
@@ -76,6 +79,12 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             );
         if (!joins)
             CheckIdentity(_given, record, folder.Path);
+        if (!isNew && options.Shorthands.ContainsKey(PermissionsKey) && !record.Settings.ContainsKey(PermissionsKey))
+            throw new ConfigurationException(
+                "--posix is for a new instance: switch a tree with 'eos permissions posix PATH'"
+            );
+        NodeConfig.Listening(NodeConfig.Remembered(options));
+
         var disks = NewDisks(options, record);
         if (!disks.IsEmpty && !options.Roles.Contains(EosNode.Fst))
             throw new ConfigurationException("only a node with the role fst has disks");
@@ -93,13 +102,28 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             NodeRecord.Change(folder.Path, now => now with { Settings = now.Settings.SetItems(Redundant) });
         else if (options.Host is { } other && !record.Settings.ContainsKey(NodeConfig.HostKey))
             CheckFormerHost(other);
-        record = NodeRecord.Change(folder.Path, now => WithDisks(now, disks, isNew));
+        record = NodeRecord.Change(folder.Path, now =>
+            WithDisks(now with { Settings = now.Settings.SetItems(options.Shorthands) }, disks, isNew)
+        );
+        CreateAuthority(record);
         return options with
         {
             Name = options.HasName ? options.Name : record.Name ?? options.Name,
             Roles = options.HasRoles || record.Roles.IsEmpty ? options.Roles : record.Roles,
             PrintsToken = options.PrintsToken && isNew && options.Members.Count == 0,
         };
+    }
+
+    /// <summary>The first node does. The others get a copy when they join.</summary>
+    private void CreateAuthority(NodeRecord record)
+    {
+        var settings = new Settings(NodeConfig.Remembered(options), "eos");
+        if (
+            !record.HasJoined
+            && settings.Flag("http.ssl.automatic")
+            && settings.Text("http.ssl.certificate.path").Length == 0
+        )
+            InstanceAuthority.Create(folder.Authority, settings.Text("instance"), DateTimeOffset.UtcNow);
     }
 
     private bool IsFirstOnOneMachine(NodeRecord record) =>
@@ -115,7 +139,8 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         if (FolderFiles.LastPlace(folder.Path) is { } place && NodeNames.HostOf(place) != host)
             throw new ConfigurationException(
                 $"--host is '{host}', but the node in {folder.Path} is known as {place}, which does not change: "
-                    + "use a new folder, or restore a backup of this one"
+                    + $"for a single node, run 'eos restore {folder.Qdb}/main --data {folder.Path} --cluster NEW-ID "
+                    + $"--host {host}'"
             );
     }
 
@@ -180,26 +205,30 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         var record = NodeRecord.Change(folder.Path, now =>
             now.Attempt.Length > 0 ? now : now with { Attempt = $"{Guid.NewGuid():n}" }
         );
-        var host = known.GetString(NodeConfig.HostKey) ?? await JoinClient.OwnAddressAsync(token, cancel);
-        var port = await RemotingPort.TakeAsync(known.SafeWithFallback($"{PortKey} = 2552"), folder, TimeSpan.Zero);
+        var host = known.GetString(NodeConfig.HostKey)
+            ?? NodeAddresses.Bracketed(await JoinClient.OwnAddressAsync(token, cancel));
+        var port = await RemotingPort.TakeAsync(
+            known.SafeWithFallback(NodeConfig.Listening(known)).SafeWithFallback($"{PortKey} = 2552"),
+            folder,
+            TimeSpan.Zero
+        );
         var roles = options.HasRoles ? [.. options.Roles] : record.Roles;
         var grant = await JoinClient.AskAsync(token, new JoinRequest($"{host}:{port}", roles, record.Attempt), cancel);
         foreach (var key in Identity.Where(key => _given.HasPath(key) && grant.Settings.ContainsKey(key)))
             if (_given.GetString(key) != grant.Settings[key])
                 throw new ConfigurationException(
-                    $"{key} is '{_given.GetString(key)}' here, but '{grant.Settings[key]}' in the instance: remove that "
-                        + "setting, and use the same token again"
+                    $"{key} is '{_given.GetString(key)}' here, but '{grant.Settings[key]}' in the instance: "
+                        + "remove that setting, and use the same token again"
                 );
 
         FolderFiles.PutMemberAside(folder);
         KeyFile.Write(folder.Keytab, grant.Keytab, overwrite: true);
-        Remember(host, grant.Settings.Add(PortKey, $"{port}"), now =>
-            now with
-            {
-                Members = grant.Members,
-                Roles = grant.Roles,
-                Token = token.Key.Id,
-            }
+        if (grant.Authority is { } authority)
+            KeyFile.Write(folder.Authority, authority, overwrite: true);
+        Remember(
+            host,
+            (grant.Authority is null ? grant.Settings : grant.Settings.Add(TlsKey, "on")).Add(PortKey, $"{port}"),
+            now => now with { Members = grant.Members, Roles = grant.Roles, Token = token.Key.Id }
         );
     }
 }

@@ -29,8 +29,15 @@ public static class RemotingPort
         if (configured == 0 && folder.RemotingPort() is null)
             folder.KeepRemotingPort(Choose());
         var port = configured != 0 ? configured : folder.RemotingPort()!.Value;
+        var address = NodeAddresses
+            .Resolve(config.GetString(NodeConfig.RemotingBindKey) ?? "0.0.0.0")
+            .FirstOrDefault(IPAddress.Any);
         using var timer = new PeriodicTimer(Pause);
-        for (var waited = TimeSpan.Zero; !IsFree(port); waited += Pause)
+        for (
+            var waited = TimeSpan.Zero;
+            NodeAddresses.TryListen(address, port) == SocketError.AddressAlreadyInUse;
+            waited += Pause
+        )
         {
             if (waited >= patience)
                 throw new EosException(
@@ -47,22 +54,8 @@ public static class RemotingPort
         while (true)
         {
             var port = First + Random.Shared.Next(Count);
-            if (IsFree(port))
+            if (NodeAddresses.TryListen(IPAddress.Any, port) == SocketError.Success)
                 return port;
-        }
-    }
-
-    private static bool IsFree(int port)
-    {
-        using var listener = new TcpListener(IPAddress.Any, port);
-        try
-        {
-            listener.Start();
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
         }
     }
 }

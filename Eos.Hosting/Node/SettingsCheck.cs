@@ -94,6 +94,7 @@ internal static class SettingsCheck
             ("eos.http", HttpSettings.From),
             ("eos.root", RootSettings.From),
             ("eos.grid", GridSettings.From),
+            ("eos.oidc", s => OidcSettings.From(s) ?? new object()),
             ("eos.grid.copy", CopySettings.From),
             ("eos.raft", s => RaftSettings.From(s)),
             ("eos.raft", s =>
@@ -111,6 +112,7 @@ internal static class SettingsCheck
             ("eos.persistence", s => PersistencePlugins.From(s, config)),
             ("eos.resp", RespSettings.From),
             ("eos.node", HostSettings.From),
+            ("eos.node", s => s.Text("bind")),
             ("eos.socket", SocketSettings.From),
         ];
 

@@ -27,6 +27,9 @@ public sealed class DataFolder : IDisposable
 
     public string Keytab => System.IO.Path.Combine(Path, "keytab");
 
+    /// <summary>The instance's own certificate authority, if it has one.</summary>
+    internal string Authority => System.IO.Path.Combine(Path, Authentication.InstanceAuthority.FileName);
+
     /// <summary>Journal of the node's own persistent actors: its filesystems.</summary>
     public string Journal => JournalOf(Path);
 

@@ -101,6 +101,11 @@ internal sealed partial class SettingsFile
 
     private void CopyPlain(char next)
     {
+        if (next is '=' or ':' && NoValue().IsMatch(_text, _at + 1))
+            throw Mistake($"{Field} has no value: write \"\" for an empty one", _at);
+        // The parser loses what follows a block and a comma.
+        if (next == ',' && !(_open.TryPeek(out var around) && around.Bracket == '['))
+            next = '\n';
         if (next is '{' or '[')
             _open.Push((next, _at));
         else if (next is '}' or ']')
@@ -177,4 +182,7 @@ internal sealed partial class SettingsFile
 
     [GeneratedRegex(@"\G[ \t]*($|[\n,}#]|//)")]
     private static partial Regex EndOfField();
+
+    [GeneratedRegex(@"\G(?>(\s|#.*|(?<=\s)//.*)*)(\z|[,}]|(?<=\n\s*)[\w.-]+\s*[={])")]
+    private static partial Regex NoValue();
 }

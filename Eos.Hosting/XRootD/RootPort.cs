@@ -18,7 +18,7 @@ internal sealed class RootPort(
     RootSettings settings,
     bool isManager,
     TimeSpan timeout,
-    SslServerAuthenticationOptions? tls,
+    Func<SslServerAuthenticationOptions>? tls,
     Func<RootSession, IRootRequests> serve,
     ILogger log
 )
@@ -46,7 +46,7 @@ internal sealed class RootPort(
 
     public TimeSpan Timeout => timeout;
 
-    public SslServerAuthenticationOptions? Tls => tls;
+    public SslServerAuthenticationOptions? Tls => tls?.Invoke();
 
     public ILogger Log => log;
 

@@ -23,7 +23,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         MaxPositions = 64;
 
     /// <summary>Rights change without a recall too: tokens end, and users leave groups.</summary>
-    private static readonly TimeSpan LongestSighting = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan LongestSighting = TimeSpan.FromSeconds(45);
 
     private readonly Dictionary<ulong, Held> _held = [];
     private readonly HashSet<ulong> _toTake = [];

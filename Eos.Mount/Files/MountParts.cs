@@ -18,6 +18,9 @@ internal sealed record MountOptions(string Folder)
 
     public bool IsReadOnly { get; init; }
 
+    /// <summary>The kernel runs no programs from the mount.</summary>
+    public bool ForbidsPrograms { get; init; }
+
     /// <summary>How long the kernel believes names and attributes.</summary>
     public TimeSpan Cache { get; init; } = TimeSpan.FromSeconds(1);
 

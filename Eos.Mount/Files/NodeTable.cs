@@ -34,6 +34,8 @@ internal sealed class NodeTable
         }
     }
 
+    public LocalIds Ids { get; set; } = LocalIds.Same;
+
     /// <summary>The nodes of which the journal has an older state.</summary>
     public Queue<Node> Changed { get; } = [];
 
@@ -109,6 +111,7 @@ internal sealed class NodeTable
     {
         if (askedAt < node.AskedAt)
             return;
+        entry = Ids.Show(entry);
 
         if (Node.InodeOf(entry) != Node.InodeOf(node.Stored) && Unlist(node))
             _byInode[Node.InodeOf(entry)] = node;

@@ -18,12 +18,22 @@ internal sealed class FuseChannel(SafeFileHandle device)
         Prune = 9;
 
     /// <summary>
-    /// Of `FUSE_INIT`: locks of `fcntl`, O_TRUNC with the open, large writes, locks of `flock`, cached bytes expire
+    /// Of `FUSE_INIT`: locks of `fcntl`, O_TRUNC with the open, large writes, modes without the umask, locks of
+    /// `flock`, cached bytes expire
     /// with the time of modification, listings with attributes, lookups in parallel, 256 pages, set-ID bits are cleared
     /// here. Reads are not asynchronous, so they come in order.
     /// </summary>
     private const uint Features =
-        (1 << 1) | (1 << 3) | (1 << 5) | (1 << 10) | (1 << 12) | (1 << 13) | (1 << 18) | (1 << 22) | (1 << 28);
+        (1 << 1)
+        | (1 << 3)
+        | (1 << 5)
+        | (1 << 6)
+        | (1 << 10)
+        | (1 << 12)
+        | (1 << 13)
+        | (1 << 18)
+        | (1 << 22)
+        | (1 << 28);
 
     private static readonly TimeSpan LongestRead = TimeSpan.FromMilliseconds(250);
 

@@ -2,13 +2,13 @@ using Eos.Cli;
 
 namespace Eos.Program;
 
-/// <summary>Points the client at the instance of this user, unless the environment names another.</summary>
+/// <summary>Points the client at the instance of this user, unless the environment or a login names another.</summary>
 internal static class ClientPointer
 {
     /// <returns>What to say when a command connects: that the instance is stopped, and how to start it.</returns>
     public static Func<GlobalOptions, string?>? Point(Home home)
     {
-        if ((Home.Variable("EOS_MGM_URL") ?? Home.Variable("EOS_SOCKET")) is not null)
+        if ((Home.Variable("EOS_MGM_URL") ?? Home.Variable("EOS_SOCKET")) is not null || SavedLogin.Exists)
             return null;
         var data = home.CurrentData;
         var nodes = LocalNode.In(data);

@@ -76,7 +76,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
 
     public async Task<int> RestoreAsync(IReadOnlyList<string> args)
     {
-        var options = new OwnOptions(home, "restore", args, 1, "--data=", "--cluster=");
+        var options = new OwnOptions(home, "restore", args, 1, "--data=", "--cluster=", "--host=");
         if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
             throw options.Invalid("it needs the folder of a backup or member, and --cluster with a new id");
         var data = MakeFolder(options);
@@ -84,11 +84,14 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         var instance = parent.HasFirstNode(data) ? parent : ThisProgram.InstanceIn(data);
         if (instance.Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)
             throw new EosException(Errno.Busy, $"{running.Name} still runs: stop the instance first");
+        if (options["--host"] is not null && !DataFolder.IsOne(data))
+            throw options.Invalid("--host needs --data with the folder of one node");
+
         return await ServerCommand.ReportAsync(async () =>
         {
             output.WriteLine(
                 DataFolder.IsOne(data)
-                    ? await RestoreCommand.ReplaceAsync(Path.GetFullPath(from), data, cluster)
+                    ? await RestoreCommand.ReplaceAsync(Path.GetFullPath(from), data, cluster, options["--host"])
                     : await instance.RestoreAsync(from, cluster)
             );
             if (instance == parent)

@@ -37,6 +37,7 @@ internal static class MountCommands
                 "--own-logins",
                 "--check-modes",
                 "--read-only",
+                "--noexec",
                 "--foreground",
                 .. OfConnection.Select(option => $"{option}="),
             ]
@@ -47,6 +48,7 @@ internal static class MountCommands
             AllowsOthers = given["--allow-other"] is not null,
             ChecksModes = given["--check-modes"] is not null,
             IsReadOnly = given["--read-only"] is not null,
+            ForbidsPrograms = given["--noexec"] is not null,
         };
         options = options with
         {
@@ -126,7 +128,9 @@ internal static class MountCommands
         var args = OfConnection
             .Where(option => given[option] is not null)
             .Select(option => $"{option}={given[option]}");
-        var options = arguments.Read(root.Parse([.. args]), new GlobalOptions(), inShell: false, Names.OfThisMachine);
+        var parsed = root.Parse([.. args]);
+        var options = arguments.Read(parsed, new GlobalOptions(), inShell: false);
+        options = arguments.WithRole(parsed, options, inShell: false, Names.OfThisMachine);
         return options with
         {
             Claim = options.Claim with { App = options.Claim.App.Length > 0 ? options.Claim.App : "fuse" },

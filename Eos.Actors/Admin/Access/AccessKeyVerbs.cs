@@ -19,22 +19,25 @@ internal static class AccessKeyVerbs
     public const string Rows = "s3-key/";
 
     /// <summary>Whose key it is, and when it was made, in seconds since 1970.</summary>
-    private sealed record AccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)
+    internal sealed record AccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)
     {
-        public string Text => string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {Secret}");
+        public KeyScope Scope { get; init; } = KeyScope.Unlimited;
+
+        public string Text =>
+            string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {Secret} {Scope.Write()}").TrimEnd();
 
         public static AccessKey Parse(KeyValuePair<string, string> row)
         {
             var args = row.Value.Split(' ');
             var numbers = args[..3].Select(arg => long.Parse(arg, CultureInfo.InvariantCulture)).ToList();
-            return new(row.Key[Rows.Length..], (uint)numbers[0], (uint)numbers[1], numbers[2], args[3]);
+            return new(row.Key[Rows.Length..], (uint)numbers[0], (uint)numbers[1], numbers[2], args[3])
+            {
+                Scope = KeyScope.Parse(args[4..]),
+            };
         }
     }
 
-    public static readonly AdminVerb[] All = [new("s3", "key", AdminRight.Everybody, f => f.Who.Uid
-                == VirtualIdentity.NobodyId
-            || f.Who.Caller.Token is not null
-            || f.Who.Proof is Proof.Password or Proof.AccessKey
+    public static readonly AdminVerb[] All = [new("s3", "key", AdminRight.Everybody, f => !f.Who.IsLoggedIn
                 ? Refuse(Errno.NotPermitted, "keys are managed after a login, and not with a token or a password")
                 : f.Word(0) switch
                 {
@@ -55,20 +58,30 @@ internal static class AccessKeyVerbs
             return Refuse(Errno.Invalid, "a secret has 16 to 128 characters of ASCII, without blanks");
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
-        var defaultGid =
-            uid == f.Who.Uid ? f.Who.Gid : f.Users.Find(f.Users.User(uid))?.Gid ?? VirtualIdentity.NobodyId;
+        var defaultGid = uid == f.Who.Uid ? f.Who.Gid : f.Users.PrimaryGroupOf(uid);
         if ((f.Has("group") ? f.Users.Gid(f.Option("group")) : defaultGid) is not { } gid)
             return Refuse(Errno.Invalid, $"no such group: '{f.Option("group")}'");
         if (!f.Who.IsRoot && (uid != f.Who.Uid || !f.Who.Caller.IsIn(gid)))
             return Refuse(Errno.NotPermitted, "only root makes keys for other users and groups");
 
-        var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret);
+        if (f.Who.IsRoleOfUser)
+            return CredentialRules.NotInRole("key");
+        if (KeyScope.Read(f.Request.Options, f.Now) is not { } scope)
+            return Refuse(Errno.Invalid, "a prefix needs a bucket, and the expiry lies in the future");
+        if (scope != KeyScope.Unlimited && f.RequireAccounts() is { } tooEarly)
+            return tooEarly;
+
+        var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret) { Scope = scope };
         if (known.FirstOrDefault(other => other.Id == id) is { } there)
             return there with { Made = key.Made } == key ? Show(f, there) : Refuse(Errno.Exists, $"key {id} exists");
         if (known.Count(other => other.Uid == uid) >= MaxPerUser)
             return Refuse(Errno.QuotaExceeded, $"a user has at most {MaxPerUser} keys");
         var note = $"add s3 key {id} of uid {uid}";
-        return Change(_ => Revision.None.AndRow(Rows + id, key.Text) with { Note = note }, Lines(key));
+        var added = Revision.None.AndRow(Rows + id, key.Text) with { Note = note };
+        return Change(
+            _ => CredentialRules.Record(added, CredentialIds.AccessKey + id, CredentialRules.OriginOf(f, uid)),
+            Lines(key)
+        );
     }
 
     private static AdminVerdict List(AdminFacts f, IEnumerable<AccessKey> keys)
@@ -77,17 +90,24 @@ internal static class AccessKeyVerbs
         return AdminVerdict.Rows(
             seen.Select(key => RecordOf(f, key)),
             seen.Select(key =>
-                $"{key.Id, -22} {f.Users.User(key.Uid), -12} {DateTimeOffset.FromUnixTimeSeconds(key.Made):u}"
+                $"{key.Id, -22} {f.Users.User(key.Uid), -12} "
+                + $"{DateTimeOffset.FromUnixTimeSeconds(key.Made):u} {key.Scope}".TrimEnd()
             )
         );
     }
 
     private static AdminVerdict Show(AdminFacts f, AccessKey key) =>
-        AdminVerdict.Rows([RecordOf(f, key).Add("secret", key.Secret)], Lines(key));
+        AdminVerdict.Rows([RecordOf(f, key).Add("secret", key.Secret).Add("scope", key.Scope.Write())], Lines(key));
 
     private static AdminVerdict Remove(AccessKey key) =>
         Change(
-            _ => Revision.None.AndRow(Rows + key.Id, null) with { Note = $"remove s3 key {key.Id}" },
+            _ =>
+                Revision
+                    .Remove(Lineage.OriginSection, CredentialIds.AccessKey + key.Id)
+                    .AndRow(Rows + key.Id, null) with
+                {
+                    Note = $"remove s3 key {key.Id}",
+                },
             $"success: removed key {key.Id}"
         );
 
@@ -106,7 +126,8 @@ internal static class AccessKeyVerbs
             .Add("user", f.Users.User(key.Uid))
             .Add("uid", $"{key.Uid}")
             .Add("gid", $"{key.Gid}")
-            .Add("made", $"{key.Made}");
+            .Add("made", $"{key.Made}")
+            .Add("limits", $"{key.Scope}");
 
     /// <summary>For `export` or `env`.</summary>
     private static string[] Lines(AccessKey key) =>

@@ -4,6 +4,7 @@ using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;
+using static Eos.Identity.ConsoleSession;
 
 namespace Eos.Admin;
 
@@ -27,9 +28,7 @@ internal static class ConsoleVerbs
 
     /// <summary>A token or password that has leaked must not lead to a full login.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
-        f.Who.Uid == VirtualIdentity.NobodyId
-        || f.Who.Caller.Token is not null
-        || f.Who.Proof is Proof.Password or Proof.AccessKey
+        !f.Who.IsLoggedIn
             ? Refuse(Errno.NotPermitted, "this needs a login, and neither a token nor a password is enough")
             : null;
 
@@ -49,12 +48,12 @@ internal static class ConsoleVerbs
         var op = facts.NewOp();
         var family = FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
         var id = $"{(family.Length > 0 ? family + "-" : "")}{op.Client:n}{op.Number:x}";
-        var link = new ConsoleLink(id, f.Who.Uid, f.Who.Gid, expires, ends);
+        var link = new ConsoleLink(id, f.Who.Uid, f.Who.Gid, expires, ends)
+        {
+            Lineage = CredentialRules.OriginOf(f, f.Who.Uid),
+        };
         return Rows([AdminRecord.Empty.Add("code", link.Sign(keys.Current)), .. NodesOf(facts)]);
     }
-
-    /// <summary>The first of the sessions that have led to this one. They end together.</summary>
-    private static string FamilyOf(string id) => id.Split('-')[0];
 
     /// <summary>Options: `code`, the `digest` of the session's secret, and the browser's `host`.</summary>
     private static AdminVerdict LogIn(AdminFacts f, OperationFacts facts)
@@ -66,26 +65,41 @@ internal static class ConsoleVerbs
 
         var session = new ConsoleSession(link.Uid, link.Gid, link.Ends, f.Option("digest"));
         var note = $"console: {f.Users.User(link.Uid)} has logged in from {f.Option("host")}";
-        return Change(now => Begin(now, link.Id, session, f.Now) with { Note = note }, link.Id);
+        return Change(now => Begin(now, link.Id, session, link.Lineage, f.Now) with { Note = note }, link.Id);
     }
 
     /// <summary>Also removes the rows of sessions that are over.</summary>
-    private static Revision Begin(InstanceState instance, string id, ConsoleSession session, Instant now)
+    internal static Revision Begin(
+        InstanceState instance,
+        string id,
+        ConsoleSession session,
+        string origin,
+        Instant now
+    )
     {
-        if (RowsOf(instance).Any(row => row.Id == id || (row.Session.IsLoggedOut && FamilyOf(row.Id) == FamilyOf(id))))
+        if (Lineage.Validate(origin.Length > 0 ? origin : Lineage.OfUser(session.Uid), instance) is { } revoked)
+            return Revision.Refuse(revoked.Why, revoked.Text);
+        if (In(instance).Any(row => row.Id == id || (row.Session.IsLoggedOut && FamilyOf(row.Id) == FamilyOf(id))))
             return Revision.Refuse(Errno.KeyExpired, UsedLink);
 
         // nodes whose clocks are behind still take the link of a session that has just ended
-        var isOver = RowsOf(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
+        var isOver = In(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
         if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MaxPerUser)
             return Revision.Refuse(
                 Errno.QuotaExceeded,
                 $"a user has {MaxPerUser} logins at most: run 'eos console logout', and wait twenty minutes"
             );
-        return isOver[true]
-            .Aggregate(Revision.Set(ConsoleSession.Section, id, session.Write()), (revision, row) =>
-                revision.And(ConsoleSession.Section, row.Id, null)
-            );
+        var pruned = isOver[true]
+            .Aggregate(Revision.None, (revision, row) => revision.And(ConsoleSession.Section, row.Id, null));
+        pruned = isOver[true]
+            .Select(row => CredentialOf(row.Id))
+            .Except(isOver[false].Select(row => CredentialOf(row.Id)))
+            .Aggregate(pruned, (revision, family) => revision.And(Lineage.OriginSection, family, null));
+        return CredentialRules.Record(
+            pruned.And(ConsoleSession.Section, id, session.Write()),
+            CredentialOf(id),
+            origin
+        );
     }
 
     /// <summary>Ends the family that asks; from elsewhere all of the caller, or with `all` of everybody.</summary>
@@ -99,7 +113,7 @@ internal static class ConsoleVerbs
         var own = FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
         return Change(
             now =>
-                RowsOf(now)
+                In(now)
                     .Where(row => !row.Session.IsLoggedOut)
                     .Where(row =>
                         f.Has("all") || (own.Length > 0 ? FamilyOf(row.Id) == own : row.Session.Uid == f.Who.Uid)
@@ -120,11 +134,15 @@ internal static class ConsoleVerbs
             .Add("uid", f.Who.Uid)
             .Add("proof", f.Who.Caller.Token is null ? f.Who.Protocol : "token")
             .Add("right", right.ToString().ToLowerInvariant())
-            .Add("instance", f.Settings.Instance);
+            .Add("instance", f.Settings.Instance)
+            .Add(
+                "home",
+                f.Who.Token is { Paths: [var path, ..] } ? path : f.Users.Accounts.User(f.Who.Uid)?.Home ?? ""
+            );
         return Rows([caller, .. NodesOf(facts)]);
     }
 
-    private static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>
+    internal static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>
         facts.Roster() is { } roster
             ? roster.NodeInfos.Select(info =>
                 RosterAnswers
@@ -132,15 +150,10 @@ internal static class ConsoleVerbs
                     .Add("data", info.DataPlace)
                     .Add("console", info.ConsoleUrl)
                     .Add("root", info.RootAddresses)
+                    .Add("authority", info.Authority)
             )
             : [];
 
     private static ConsoleSession? SessionOf(AdminFacts f) =>
         ConsoleSession.Parse(f.Instance[ConsoleSession.Section, ConsoleSession.IdOf(f.Request.Head.Claim.Login)]);
-
-    private static IEnumerable<(string Id, ConsoleSession Session)> RowsOf(InstanceState instance) =>
-        from pair in instance.Section(ConsoleSession.Section)
-        let session = ConsoleSession.Parse(pair.Value)
-        where session is not null
-        select (pair.Key, session);
 }

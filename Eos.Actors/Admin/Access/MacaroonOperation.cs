@@ -40,7 +40,10 @@ internal sealed class MacaroonOperation(Administer request, VirtualIdentity who,
         var seconds = Math.Min(wanted, MaxSeconds);
         var traced = await new PathTracer(request.Head, Who, Facts, Context).TraceAsync(path);
         var real = traced.ForeignLink is null ? traced.Real : path;
-        var origin = new MacaroonOrigin(generation, Who.Uid, Who.Gid, $"{path}", $"{real}");
+        var origin = new MacaroonOrigin(generation, Who.Uid, Who.Gid, $"{path}", $"{real}")
+        {
+            Lineage = Lineage.Derive(Who, Who.Uid, Facts.Instance()),
+        };
         var text = request
             .Arguments.Skip(1)
             .Prepend(MacaroonRules.Before(Facts.Now + TimeSpan.FromSeconds(seconds)))

@@ -23,7 +23,7 @@ internal static class PasswordVerbs
 
     /// <summary>A token or password that has leaked must not lead to a lasting login.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
-        f.Who.Uid == VirtualIdentity.NobodyId || f.Who.Caller.Token is not null || f.Who.Proof == Proof.Password
+        !f.Who.IsLoggedIn
             ? Refuse(Errno.NotPermitted, "passwords are managed after a login, and not with a token or a password")
             : null;
 
@@ -34,6 +34,8 @@ internal static class PasswordVerbs
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
         if (uid != f.Who.Uid && !f.Who.IsRoot)
             return Refuse(Errno.NotPermitted, "only root makes passwords for others");
+        if (f.Who.IsRoleOfUser)
+            return CredentialRules.NotInRole("password");
         if (uid is 0 or VirtualIdentity.NobodyId)
             return Refuse(Errno.Invalid, "root and nobody have no passwords: name a user with --user");
         var label = f.Word(0);
@@ -50,17 +52,25 @@ internal static class PasswordVerbs
             return Refuse(Errno.Invalid, "the request has no id and digest of a password");
 
         var name = f.Users.User(uid);
-        var gid = uid == f.Who.Uid ? f.Who.Gid : f.Users.Find(name)?.Gid ?? VirtualIdentity.NobodyId;
-        return Change(now => Add(now, id, new PasswordRow(uid, gid, digest, f.Now.Seconds, label)), name);
+        var gid = uid == f.Who.Uid ? f.Who.Gid : f.Users.PrimaryGroupOf(uid);
+        var row = new PasswordRow(uid, gid, digest, f.Now.Seconds, label);
+        return Change(now => Add(now, id, row, CredentialRules.OriginOf(f, uid)), name);
     }
 
-    private static Revision Add(InstanceState now, string id, PasswordRow row)
+    private static Revision Add(InstanceState now, string id, PasswordRow row, string origin)
     {
         if (now[PasswordRow.Section, id] is not null)
             return Revision.Refuse(Errno.Exists, $"there is a password with the id {id}");
         return RowsOf(now).Count(other => other.Row.Uid == row.Uid) >= MaxPerUser
             ? Revision.Refuse(Errno.QuotaExceeded, $"a user has {MaxPerUser} passwords at most: remove one")
-            : Revision.Set(PasswordRow.Section, id, row.Write());
+            : CredentialRules.Record(
+                Revision.Set(PasswordRow.Section, id, row.Write()),
+                CredentialIds.Password + id,
+                origin
+            ) with
+            {
+                Note = $"add password {id} of uid {row.Uid}",
+            };
     }
 
     private static AdminVerdict List(AdminFacts f) =>
@@ -79,14 +89,17 @@ internal static class PasswordVerbs
         Change(
             now =>
                 RowsOf(now).Any(one => one.Id == f.Word(0) && IsOf(f.Who, one.Row))
-                    ? Revision.Remove(PasswordRow.Section, f.Word(0))
+                    ? CredentialRules.Remove(Revision.None, now, CredentialIds.Password + f.Word(0), f.Now) with
+                    {
+                        Note = $"remove password {f.Word(0)}",
+                    }
                     : Revision.Refuse(Errno.NoEntry, $"you have no password with the id '{f.Word(0)}'"),
             $"success: removed password {f.Word(0)}"
         );
 
     private static bool IsOf(VirtualIdentity who, PasswordRow row) => who.IsRoot || who.Uid == row.Uid;
 
-    private static IEnumerable<(string Id, PasswordRow Row)> RowsOf(InstanceState state) =>
+    internal static IEnumerable<(string Id, PasswordRow Row)> RowsOf(InstanceState state) =>
         from pair in state.Section(PasswordRow.Section)
         let row = PasswordRow.Parse(pair.Value)
         where row is not null

@@ -41,7 +41,17 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
                 if (await CheckRightsAsync(path, draft) is { } refused)
                     return refused;
         var (token, end) = await BindAsync(draft);
-        return end ?? new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
+        if (end is not null)
+            return end;
+        var uid = Facts.Users().Uid(token.Owner) ?? Who.Uid;
+
+        token = token with
+        {
+            Lineage = Lineage.Join(Lineage.Derive(Who, uid, Facts.Instance()), IssuedToken.IdOf(token)),
+        };
+        if (Facts.Format >= Levels.OfAccounts && !await IssuedToken.RecordAsync(Context, uid, token, Facts.Now))
+            return new Unknown(Op, "the token can't be recorded now");
+        return new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
     }
 
     /// <summary>Writes into the token where its paths lead now, and whose directory that is.</summary>
@@ -108,7 +118,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             !long.TryParse(Option("expires"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             || seconds > uint.MaxValue
         )
-            return No(Errno.Invalid, "--expires takes seconds since 1970");
+            return No(Errno.Invalid, "--expires takes seconds since 1970, or a duration such as 30d");
         var expires = Instant.From(DateTimeOffset.FromUnixTimeSeconds(seconds));
         if (expires <= Facts.Now)
             return No(Errno.Invalid, "the token would have expired already");

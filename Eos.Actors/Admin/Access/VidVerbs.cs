@@ -54,6 +54,12 @@ internal static class VidVerbs
                 ? Set("publicaccesslevel", f.Word(0))
                 : Bad($"'{f.Word(0)}' is no level from 0 to {VidBook.UsualPublicAccessLevel}")
         ),
+        new("vid", "anonymous", AdminRight.Root, f => f.Word(0) switch
+            {
+                "on" => Set(VidBook.AnonymousKey, null),
+                "off" => f.RequireAccounts() ?? Set(VidBook.AnonymousKey, "off"),
+                var other => Bad($"'{other}': anonymous is on or off"),
+            }),
         new("vid", "tokensudo", AdminRight.Root, f =>
             Enum.TryParse<TokenSudo>(f.Word(0), ignoreCase: true, out var sudo) && Enum.IsDefined(sudo)
                 ? Set("tokensudo", sudo.ToString().ToLowerInvariant())

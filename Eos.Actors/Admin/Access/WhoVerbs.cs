@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Net;
 using Eos.Identity;
+using Eos.Kernel;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -12,7 +14,9 @@ internal static class WhoVerbs
 {
     public static readonly AdminVerb[] All =
     [
-        new("who", "", AdminRight.Everybody, Who),
+        new("who", "", AdminRight.Everybody, f =>
+            f.Who.Uid == VirtualIdentity.NobodyId ? Refuse(Errno.NotPermitted, "who: this needs a login") : Who(f)
+        ),
         new("whoami", "", AdminRight.Everybody, WhoAmI),
         new("member", "", AdminRight.Everybody, Member),
     ];
@@ -22,11 +26,13 @@ internal static class WhoVerbs
         var who = f.Who;
         var uids = string.Join(',', who.Uids);
         var gids = string.Join(',', who.Gids);
-        var domain = who.Host.IndexOf('.', StringComparison.Ordinal) is var dot and > 0
-            ? who.Host[(dot + 1)..]
-            : "localdomain";
+        var domain =
+            who.Host.IndexOf('.', StringComparison.Ordinal) is var dot and > 0 && !IPAddress.TryParse(who.Host, out _)
+                ? who.Host[(dot + 1)..]
+                : "localdomain";
         var line =
-            $"Virtual Identity: uid={who.Uid} ({uids}) gid={who.Gid} ({gids}) [authz:{who.Protocol}]{(who.IsSudoer ? " sudo*" : "")} host={who.Host} domain={domain}"
+            $"Virtual Identity: uid={who.Uid} ({uids}) gid={who.Gid} ({gids}) [authz:{who.Protocol}]"
+            + $"{(who.IsSudoer ? " sudo*" : "")} host={who.Host} domain={domain}"
             + (who.Geotag.Length > 0 ? $" geo-location={who.Geotag}" : "")
             + (who.Caller.Key.Length > 0 ? $" key={who.Caller.Key}" : "");
         var record = AdminRecord

@@ -35,26 +35,24 @@ internal static class ShapingVerbs
         new(Noun, "shaping policy ls", AdminRight.Administrator, Policies),
         new(Noun, "shaping policy set", AdminRight.Root, f => WithKey(f, key => Set(f, key))),
         new(Noun, "shaping policy rm", AdminRight.Root, f => WithKey(f, Remove)),
-        new(Noun, "shaping pressure ls", AdminRight.Administrator, Pressure),
-        new(Noun, "shaping config ls", AdminRight.Administrator, Configuration),
+        new(Noun, "shaping pressure ls", AdminRight.Administrator, _ => WithPressure([])),
+        new(Noun, "shaping config ls", AdminRight.Administrator, f => Rows([Configuration(f, AdminRecord.Empty)])),
         new(Noun, "shaping config set", AdminRight.Root, Configure),
     ];
 
     private static AdminVerdict Switch(string value, string arg) =>
         Change(_ => Revision.Set(IoConfiguration.Section, IoConfiguration.Shaping, value), $"success: {arg} shaping");
 
-    private static AdminVerdict Configuration(AdminFacts f)
+    private static AdminRecord Configuration(AdminFacts f, AdminRecord start)
     {
         var configuration = IoConfiguration.Of(f.Instance);
-        return Rows([
-            AdminRecord
-                .Empty.Add("enabled", configuration.IsOn(IoConfiguration.Shaping) ? "true" : "false")
-                .Add("policies", (ulong)configuration.Policies.Count)
-                .Add("limits_enabled", configuration.IsOn(IoConfiguration.Limits) ? "true" : "false")
-                .Add("reservations_enabled", configuration.IsOn(IoConfiguration.Reservations) ? "true" : "false")
-                .Add("controller_min_limit_bytes_per_sec", (ulong)configuration.Yielding.LeastRate)
-                .Add("io_pressure_threshold", configuration.Yielding.LeastPressure),
-        ]);
+        return start
+            .Add("enabled", configuration.IsOn(IoConfiguration.Shaping) ? "true" : "false")
+            .Add("policies", (ulong)configuration.Policies.Count)
+            .Add("limits_enabled", configuration.IsOn(IoConfiguration.Limits) ? "true" : "false")
+            .Add("reservations_enabled", configuration.IsOn(IoConfiguration.Reservations) ? "true" : "false")
+            .Add("controller_min_limit_bytes_per_sec", (ulong)configuration.Yielding.LeastRate)
+            .Add("io_pressure_threshold", configuration.Yielding.LeastPressure);
     }
 
     private static AdminVerdict Configure(AdminFacts f)
@@ -126,7 +124,9 @@ internal static class ShapingVerbs
                 ? IoStatistics.Survey(new Ask(Subject.Interval, kind, seconds, Ago: 1), answers =>
                     Collect(rest, [.. records, .. RecordsOf(kind, answers)])
                 )
-                : Rows(records);
+                : Rows(
+                    f.Has("sys") ? [.. records, Configuration(f, AdminRecord.Empty.Add("type", "system"))] : records
+                );
 
         IEnumerable<AdminRecord> RecordsOf(string kind, IEnumerable<Answer> answers) =>
             kind == TrafficKey.All.Kind
@@ -152,36 +152,37 @@ internal static class ShapingVerbs
     private static AdminVerdict Policies(AdminFacts f)
     {
         var kinds = Kinds.Where(kind => f.Has(kind.Option)).Select(kind => kind.Kind).ToList();
-        return Rows(
-            IoConfiguration
-                .Of(f.Instance)
-                .Policies.Where(policy => kinds.Count == 0 || kinds.Contains(policy.Key.Kind))
-                .OrderBy(policy => IoConfiguration.KeyOf(policy.Key), StringComparer.Ordinal)
-                .Select(policy =>
-                    AdminRecord
-                        .Empty.Add("type", policy.Key.Kind)
-                        .Add("id", policy.Key.Name)
-                        .Add("is_enabled", policy.Value.IsOn ? "true" : "false")
-                        .Add("limit_read_bytes_per_sec", policy.Value.ReadLimit)
-                        .Add("limit_write_bytes_per_sec", policy.Value.WriteLimit)
-                        .Add("reservation_read_bytes_per_sec", policy.Value.ReadReserve)
-                        .Add("reservation_write_bytes_per_sec", policy.Value.WriteReserve)
-                )
-        );
+        var policies = IoConfiguration
+            .Of(f.Instance)
+            .Policies.Where(policy => kinds.Count == 0 || kinds.Contains(policy.Key.Kind))
+            .OrderBy(policy => IoConfiguration.KeyOf(policy.Key), StringComparer.Ordinal)
+            .Select(policy =>
+                AdminRecord
+                    .Empty.Add("type", policy.Key.Kind)
+                    .Add("id", policy.Key.Name)
+                    .Add("is_enabled", policy.Value.IsOn ? "true" : "false")
+                    .Add("limit_read_bytes_per_sec", policy.Value.ReadLimit)
+                    .Add("limit_write_bytes_per_sec", policy.Value.WriteLimit)
+                    .Add("reservation_read_bytes_per_sec", policy.Value.ReadReserve)
+                    .Add("reservation_write_bytes_per_sec", policy.Value.WriteReserve)
+            );
+        return f.Has("controller") ? WithPressure(policies) : Rows(policies);
     }
 
-    private static AdminVerdict Pressure(AdminFacts f) =>
+    private static AdminVerdict WithPressure(IEnumerable<AdminRecord> before) =>
         IoStatistics.Survey(new Ask(Subject.Pressure), answers =>
             Rows(
-                answers.SelectMany(answer =>
-                    answer.Rows.Select(row =>
-                        AdminRecord
-                            .Empty.Add("app", row.Keys[1])
-                            .Add("node", answer.Node)
-                            .Add("access", row.Keys[2])
-                            .Add("rate_bps", row.Values[0])
-                            .Add("pressure", row.Values[1] / 100.0)
-                            .Add("limit_of_others_bps", row.Values[2])
+                before.Concat(
+                    answers.SelectMany(answer =>
+                        answer.Rows.Select(row =>
+                            AdminRecord
+                                .Empty.Add("app", row.Keys[1])
+                                .Add("node", answer.Node)
+                                .Add("access", row.Keys[2])
+                                .Add("rate_bps", row.Values[0])
+                                .Add("pressure", row.Values[1] / 100.0)
+                                .Add("limit_of_others_bps", row.Values[2])
+                        )
                     )
                 )
             )

@@ -24,6 +24,8 @@ public sealed class QuotaChangeOperation(
         if (refused is not null)
             return refused;
         var done = await ChangeAtAsync(path, path, directory => command(directory, Call));
+        if (await ResolveAsync(path) is ({ } place, null))
+            Facts.Cache.Forget(place.Directory);
         return done is Done ? new Report(Op, [], [.. lines(PathMap.Ended(path.ToString()))]) : done;
     }
 }

@@ -19,11 +19,11 @@ internal static class QuotaVerbs
         new("quota", "set", AdminRight.Everybody, f => Limits(f, isRemoval: false)),
         new("quota", "rm", AdminRight.Everybody, f => Limits(f, isRemoval: true)),
         new("quota", "rmnode", AdminRight.Everybody, f =>
-            f.Option("p").Length == 0
+            (f.Has("p") ? f.Option("p") : f.Word(0)) is not { Length: > 0 } node
                 ? Refuse(Errno.Invalid, "quota rmnode needs a path (-p)")
                 : Order(
                     f,
-                    f.Option("p"),
+                    node,
                     (d, call) => new QuotaProtocol.EndQuotaNode(d, call),
                     path => [$"success: removed space quota for {path}"]
                 )
@@ -46,10 +46,9 @@ internal static class QuotaVerbs
 
     private static AdminVerdict Limits(AdminFacts f, bool isRemoval)
     {
-        if (f.Request.Arguments.Length > 0)
-            return Refuse(Errno.Invalid, $"'{f.Word(0)}': the path is given by -p");
-        if (f.Option("p") is not { Length: > 0 } path)
-            return Refuse(Errno.Invalid, "the path is given by -p");
+        var path = f.Has("p") ? f.Option("p") : f.Word(0);
+        if (path.Length == 0 || f.Request.Arguments.Length > (f.Has("p") ? 0 : 1))
+            return Refuse(Errno.Invalid, "one path is needed, by -p or as the last argument");
         if (f.Has("u") == f.Has("g"))
             return Refuse(Errno.Invalid, "either a user (-u) or a group (-g) is needed");
         if (Subject(f) is not { } subject)
@@ -68,6 +67,7 @@ internal static class QuotaVerbs
             volume = (0, null);
             inodes = (0, null);
         }
+        var enforces = f.Has("enforce") && f.Format >= Levels.OfAccounts;
         if (volume.Value is null && inodes.Value is null)
             return Refuse(Errno.Invalid, "neither a volume (-v) nor inodes (-i) are given");
         string[] args =
@@ -78,13 +78,20 @@ internal static class QuotaVerbs
         return Order(
             f,
             path,
-            (d, call) => new QuotaProtocol.SetQuota(d, call, subject, volume.Value, inodes.Value, isRemoval),
+            (d, call) =>
+                new QuotaProtocol.SetQuota(d, call, subject, volume.Value, inodes.Value, isRemoval)
+                {
+                    Enforces = enforces,
+                },
             named =>
                 args.Select(w =>
-                    isRemoval
-                        ? $"success: removed {w} quota for {subject} from node {named}"
-                        : $"success: updated {w} quota for {subject} for node {named}"
-                )
+                        isRemoval
+                            ? $"success: removed {w} quota for {subject} from node {named}"
+                            : $"success: updated {w} quota for {subject} for node {named}"
+                    )
+                    .Concat(
+                        f.Has("enforce") && !enforces ? ["--enforce has no effect before 'eos upgrade finish'"] : []
+                    )
         );
     }
 

@@ -133,7 +133,7 @@ internal sealed class RecycleListOperation(
     /// <summary>The key is the tenth word.</summary>
     private static string Line(RecycleItem item) =>
         $"{Date(item.Deleted), -24} {item.Owner.Uid, -8} {item.Owner.Gid, -8} {item.Bytes, -12} {Type(item), -13} "
-        + $"{item.Key, -21} {item.Path, -64} {item.Trace}";
+        + $"{item.Key, -21} {(item.Key.IsTree ? item.Path + "/" : item.Path), -64} {item.Trace}";
 
     private AdminRecord Record(RecycleItem item) =>
         AdminRecord

@@ -14,7 +14,9 @@ internal static class KeyVerbs
     public static readonly AdminVerb[] All =
     [
         new("key", "rotate", AdminRight.Root, f => new Consult(roster => Rotate(roster, f.Has(Continued)))),
-        new("key", "retire", AdminRight.Root, _ => new Consult(Retire)),
+        new("key", "retire", AdminRight.Root, f =>
+            Look(RosterState.JoinRows, joins => new Consult(roster => Retire(roster, f, joins.Keys)))
+        ),
         new("key", "status", AdminRight.Root, _ => new Consult(Status)),
     ];
 
@@ -64,7 +66,7 @@ internal static class KeyVerbs
             "Give administrators a new copy of a node's keytab, issue tokens again, then run 'eos key retire'.",
         ]);
 
-    private static AdminVerdict Retire(RosterState roster)
+    private static AdminVerdict Retire(RosterState roster, AdminFacts f, IEnumerable<string> joinTokens)
     {
         switch (roster.Rotation)
         {
@@ -88,8 +90,14 @@ internal static class KeyVerbs
 
         var retired = rotation with { Step = RotationStep.Retired, Secret = "" };
         var rows = RosterState.Write(retired, roster.SigningKeys! with { Previous = null });
+
+        // Who had the old keys could make join tokens and console sessions, and both lead to the new keys.
+        var change = joinTokens.Aggregate(RevisionOf(rows, "retire the old keys"), (all, row) => all.AndRow(row, null));
         return WaitForSigners(roster)
-            ?? Begin(RevisionOf(rows, "retire the old keys"), "waiting for the nodes to drop the old keys");
+            ?? Begin(
+                CredentialRules.EndLinkedSessions(change, f.Instance, f.Now),
+                "waiting for the nodes to drop the old keys"
+            );
     }
 
     private static AdminVerdict? WaitForSigners(RosterState roster) =>

@@ -1,12 +1,31 @@
+using Eos.Kernel;
 using Eos.Roster;
 
 namespace Eos.Admin;
 
-/// <summary>What `eos health` says of ports, folders, keys and drains of the nodes. Pure.</summary>
+/// <summary>What `eos health` says of ports, folders, certificates, keys and drains of the nodes. Pure.</summary>
 internal static class RosterHealth
 {
-    public static IEnumerable<HealthProblem> Problems(RosterState roster)
+    private const int CertificateWarningDays = 14;
+
+    public static IEnumerable<HealthProblem> Problems(RosterState roster, Instant now)
     {
+        foreach (var info in roster.Running.Where(one => one.CertificateExpires > 0))
+        {
+            var days = (int)Math.Floor((info.CertificateExpires - now.Seconds) / 86_400.0);
+            if (days < CertificateWarningDays)
+                yield return Warning(
+                    $"the TLS certificate of {info.Name} "
+                        + (days < 0 ? "has expired" : $"expires within {days + 1} days"),
+                    "Replace its file; the node reads it again by itself."
+                );
+        }
+        if (roster.Running.Select(info => info.Authority).Where(one => one.Length > 0).Distinct().Count() > 1)
+            yield return Warning(
+                "the nodes have different certificate authorities",
+                "Copy authority.pem from one data folder to the others, and restart those nodes."
+            );
+
         if (Named(info => info.IsRedisOpen) is { Length: > 0 } open)
             yield return Warning(
                 $"the Redis port of {open} lets callers without a password remove members",

@@ -71,7 +71,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             .. HealthRules.Problems(report, report.Places!, report.Absent),
             .. SpaceHealth.Problems(Facts),
             .. report.Roster is { } roster
-                ? MemberHealthRules.Problems(roster).Concat(RosterHealth.Problems(roster))
+                ? MemberHealthRules.Problems(roster).Concat(RosterHealth.Problems(roster, Facts.Now))
                 : [],
             .. report.Roster is { Master: "" } && !Facts.IsLearning
                 ? [HealthRules.NoMaster]

@@ -32,11 +32,13 @@ internal static class HealthVerbs
                 return answer;
 
             var section = asked.Request.Verb;
+            var groups =
+                asked.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
             if (section is "" or "all")
-                return new Report(Op, [.. report.Records], [.. report.Lines, report.ToleranceLine]);
+                return new Report(Op, [.. report.Records, .. groups], [.. report.Lines, report.ToleranceLine]);
 
             report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
-            return new Report(Op, [.. report.Records], [.. report.Lines]);
+            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines]);
         }
     }
 

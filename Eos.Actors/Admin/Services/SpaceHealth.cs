@@ -1,4 +1,5 @@
 using Eos.Fst;
+using Eos.Gateway;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
@@ -31,6 +32,25 @@ internal static class SpaceHealth
                 yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
         }
     }
+
+    /// <summary>How many filesystems of each group take new files, with the keys of CERN's EOS.</summary>
+    public static IEnumerable<GatewayProtocol.AdminRecord> Groups(Places places) =>
+        from space in places.View.Spaces.Values
+        from pair in space.ByGroup
+        let all = pair.Value.Seats.Count()
+        let free = pair.Value.Seats.Count(seat =>
+            places.IsWritable(seat.Fs)
+            && places.View.Filesystems[seat.Fs].Report.Usage is var usage
+            && usage.Free > usage.Headroom
+        )
+        orderby pair.Key
+        select GatewayProtocol
+            .AdminRecord.Empty.Add("type", "PlacementContentionCheck")
+            .Add("group", pair.Key)
+            .Add("free_fs", (ulong)free)
+            .Add("full_fs", (ulong)(all - free))
+            .Add("contention", (ulong)(100 - (100 * free / Math.Max(1, all))))
+            .Add("status", free > 0 ? "fine" : "full");
 
     /// <summary>The tolerance of a file with the default layout, spread evenly over the online nodes.</summary>
     public static FaultTolerance DefaultTolerance(OperationFacts facts)

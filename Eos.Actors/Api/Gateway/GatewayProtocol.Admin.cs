@@ -75,6 +75,9 @@ public static partial class GatewayProtocol
     {
         public static readonly AdminRecord Empty = new([]);
 
+        /// <summary>The first value of a key; null: there is none.</summary>
+        internal string? this[string key] => Pairs.FirstOrDefault(pair => pair.Key == key).Value;
+
         public AdminRecord Add(string key, string value) => new(Pairs.Add(new AdminPair(key, value, false)));
 
         public AdminRecord Add(string key, ulong value) =>

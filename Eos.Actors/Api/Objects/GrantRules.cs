@@ -15,7 +15,14 @@ internal enum S3Right
 
 /// <summary>Says which grant of S3 would allow a request. The gateway finds out whether the caller has it.</summary>
 /// <param name="Version">Of the object whose grants count; empty: the latest. Null: those of the bucket count.</param>
-internal sealed record GrantQuery(KeyAddress At, S3Right Right, string? Version);
+internal sealed record GrantQuery(KeyAddress At, S3Right Right, string? Version)
+{
+    /// <summary>Null: the bucket had no policy when the request came.</summary>
+    public PolicyRequest? Policy { get; init; }
+
+    /// <summary>No grant allows the request, whatever <see cref="Right"/> is.</summary>
+    public bool IsPolicyOnly { get; init; }
+}
 
 /// <summary>
 /// The grants of buckets and objects. A grant lends the permissions of the bucket's owner, by S3 alone and for what is

@@ -64,6 +64,14 @@ internal static class KeyProtocol
         string IRequest.Command => "Ls";
     }
 
+    /// <summary>
+    /// Answered <see cref="Done"/> if the caller owns the bucket, or has its owner's permissions on loan.
+    /// </summary>
+    public sealed record CheckOwner(Head Head, KeyAddress At) : IKeyRequest, ILook
+    {
+        string IRequest.Command => "Stat";
+    }
+
     /// <summary>Removes the parts of an upload for good. ENOENT: there is no such upload.</summary>
     public sealed record DropUpload(Head Head, KeyAddress At) : IKeyRequest
     {

@@ -72,6 +72,22 @@ internal static class KeyWire
         }
     );
 
+    private static readonly Shape<PolicyRequest> Policy = new(
+        "policy-request",
+        (v, w) =>
+        {
+            w.Text(1, string.Join(' ', v.Actions));
+            w.Flag(2, v.Key is not null);
+            w.Text(3, v.Key ?? "");
+            w.Map(4, v.Context);
+        },
+        r => new PolicyRequest(
+            [.. r.Text(1).Split(' ')],
+            (r.Flag(2), r.Text(3)) is (true, var key) ? key : null,
+            r.Map(4)
+        )
+    );
+
     public static readonly Shape<GrantQuery> Grant = new(
         "grant-query",
         (v, w) =>
@@ -80,12 +96,18 @@ internal static class KeyWire
             w.UInt(2, (ulong)v.Right);
             w.Flag(3, v.Version is not null);
             w.Text(4, v.Version ?? "");
+            w.Part(5, Policy, v.Policy);
+            w.Flag(6, v.IsPolicyOnly);
         },
         r => new GrantQuery(
             r.Part(1, Address),
             (S3Right)r.UInt(2),
             (r.Flag(3), r.Text(4)) is (true, var version) ? version : null
         )
+        {
+            Policy = r.OptionalPart(5, Policy),
+            IsPolicyOnly = r.Flag(6),
+        }
     );
 
     private static readonly Shape<UploadRow> Upload = new(
@@ -113,6 +135,7 @@ internal static class KeyWire
                 r => new(HeadOf(r), At(r), r.Text(3)) { WantsBucket = r.Flag(4), Opens = r.Flag(5) }
             ),
             About<PrepareKey>("gw.prepare-key", (_, _) => { }, r => new(HeadOf(r), At(r))),
+            About<CheckOwner>("gw.check-owner", (_, _) => { }, r => new(HeadOf(r), At(r))),
             About<DropUpload>("gw.drop-upload", (_, _) => { }, r => new(HeadOf(r), At(r))),
             About<ChangeKey>(
                 "gw.change-key",

@@ -56,8 +56,11 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
         new(ActorTransport.To(home, gateway), settings);
 
     /// <summary>A disposed link waits for no credential: its requests fail at once.</summary>
-    public ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel) =>
-        _isDisposed ? ValueTask.FromResult(claim) : _transport.ProveAsync(claim, cancel);
+    public ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel)
+    {
+        var ticket = _isDisposed ? ValueTask.FromResult(claim) : _transport.ProveAsync(claim, cancel);
+        return ticket.IsCompleted ? ticket : WaitForTicketAsync(ticket);
+    }
 
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -117,6 +120,21 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
             _pending.Close();
             KeepTicking();
         }
+    }
+
+    private async ValueTask<Claim> WaitForTicketAsync(ValueTask<Claim> ticket)
+    {
+        using var timer = new Timer(
+            _ =>
+            {
+                lock (_gate)
+                    _silence.Diagnose();
+            },
+            null,
+            SilenceWatch.DiagnoseAfter,
+            Timeout.InfiniteTimeSpan
+        );
+        return await ticket.ConfigureAwait(false);
     }
 
     private void Repeat()

@@ -14,9 +14,9 @@ internal sealed class HttpDialer : IDisposable
     private readonly HttpMessageInvoker _http;
     private readonly bool _hasCertificate;
 
-    public HttpDialer(X509Certificate2Collection certificates, TimeSpan timeout)
+    public HttpDialer(X509Certificate2Collection certificates, TimeSpan timeout, X509Certificate2? authority = null)
     {
-        var handler = DirectHttp.Handler(timeout);
+        var handler = DirectHttp.Handler(timeout).Trusting(authority);
         _hasCertificate = certificates.Count > 0;
         if (_hasCertificate)
             handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(

@@ -22,6 +22,16 @@ public static class HttpLink
         Action<string>? notices = null
     ) => To(nodes, timeout => new HttpDialer(certificates, timeout), notices);
 
+    /// <summary>A link for the credential of <c>eos login</c>, which the claim carries as its token.</summary>
+    /// <param name="nodes">As <c>https://host:8443</c>.</param>
+    /// <param name="authority">A certificate authority to trust beside those of the system.</param>
+    /// <param name="notices">See <see cref="GatewayLink.Notices"/>.</param>
+    public static GatewayLink ForLogin(
+        IReadOnlyList<Uri> nodes,
+        X509Certificate2? authority,
+        Action<string>? notices
+    ) => To(nodes, timeout => new HttpDialer([], timeout, authority) { Tickets = _ => null }, notices);
+
     /// <summary>The same with tickets of Kerberos that are not those of this process.</summary>
     internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
         To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);

@@ -102,7 +102,10 @@ internal sealed class HttpTransport(
         }
         catch (Exception e) when (e is WebSocketException or IOException or InvalidDataException)
         {
-            problem = new IOException($"{node.Authority}: {e.GetBaseException().Message}");
+            var hint = e.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded }
+                ? " Is this an HTTP port, such as 8000 or 8443?"
+                : "";
+            problem = new IOException($"{node.Authority}: {e.GetBaseException().Message}{hint}");
         }
 
         if (!_pass.Task.IsCompletedSuccessfully)

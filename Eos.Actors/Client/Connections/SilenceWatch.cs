@@ -17,7 +17,7 @@ internal sealed class SilenceWatch(
 )
 {
     private static readonly TimeSpan AskAfter = TimeSpan.FromMilliseconds(700);
-    private static readonly TimeSpan DiagnoseAfter = TimeSpan.FromMilliseconds(1200);
+    public static readonly TimeSpan DiagnoseAfter = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DiagnoseEvery = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DiagnosisLimit = TimeSpan.FromSeconds(10);
 
@@ -43,7 +43,15 @@ internal sealed class SilenceWatch(
             _hasAsked = true;
             askForLife();
         }
-        if (_isDiagnosing || now < _lastSign + DiagnoseAfter || now < _nextDiagnosis)
+        if (now >= _lastSign + DiagnoseAfter)
+            Diagnose();
+    }
+
+    /// <summary>Looks for the reason, unless it has done so recently.</summary>
+    public void Diagnose()
+    {
+        var now = clock.Now;
+        if (_isDiagnosing || now < _nextDiagnosis)
             return;
         _isDiagnosing = true;
         _nextDiagnosis = now + DiagnoseEvery;

@@ -100,7 +100,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         }
         catch (Exception e) when (e is SocketException or InvalidDataException or ArgumentException)
         {
-            _problem = $"{path}: {e.Message}"; // there is no node, or it has gone: another one is tried
+            _problem = $"{path}: {(File.Exists(path) ? e.Message : "there is no such socket")}";
         }
         lock (_sending)
             _connected = null;

@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Eos.Kernel;
 
@@ -26,6 +28,27 @@ public static class DirectHttp
             ConnectTimeout = patience,
             Expect100ContinueTimeout = patience,
         };
+
+    /// <summary>Makes a handler trust a certificate authority beside those of the system.</summary>
+    /// <param name="handler">A handler that has sent no request.</param>
+    /// <param name="authority">Null: the handler stays as it is.</param>
+    public static SocketsHttpHandler Trusting(this SocketsHttpHandler handler, X509Certificate2? authority)
+    {
+        if (authority is not null)
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
+            {
+                if (
+                    errors != SslPolicyErrors.RemoteCertificateChainErrors
+                    || shown is not X509Certificate2 server
+                    || chain is null
+                )
+                    return errors == SslPolicyErrors.None;
+                chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+                chain.ChainPolicy.CustomTrustStore.Add(authority);
+                return chain.Build(server);
+            };
+        return handler;
+    }
 
     /// <summary>A client whose requests take as long as they take.</summary>
     /// <inheritdoc cref="Handler"/>

@@ -30,6 +30,9 @@ public static class QuotaProtocol
         bool OnlyThere
     ) : IWholeCommand
     {
+        /// <summary>Also sets <see cref="QuotaRules.EnforceKey"/>.</summary>
+        internal bool Enforces { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => QuotaRules.SetQuota(directory, this, facts);
     }
 
@@ -80,6 +83,9 @@ public static class QuotaProtocol
     public sealed record AskQuota(DirectoryId Directory, OpId Op, Owner Owner, ulong Volume, ulong Inodes, Usage Share)
         : IQuery
     {
+        /// <summary>Who has no limit may write: only the node enforces quota, not the space.</summary>
+        internal bool AllowsUnlimited { get; init; }
+
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
         IReply IQuery.Answer(DirectoryState directory) => QuotaRules.AskQuota(directory, this);

@@ -16,6 +16,9 @@ public static class QuotaRules
     /// <summary>Who has more than this part of a limit is warned.</summary>
     private const double Warning = 0.95;
 
+    /// <summary>On a quota node: its limits hold even while quota is off for the space. It is not inherited.</summary>
+    internal const string EnforceKey = "sys.quota.enforce";
+
     public static Decision SetQuota(DirectoryState s, SetQuota c, Facts facts)
     {
         if (!c.Call.Caller.IsPrivileged && !AccessRules.RightsOf(c.Call.Caller, s.Self!).Grants(AclFlags.SetQuota))
@@ -25,14 +28,14 @@ public static class QuotaRules
         var limit = s.Quota.Limits.GetValueOrDefault(c.Subject);
         if (c.OnlyThere && (c.Volume is null || limit.Volume == 0) && (c.Inodes is null || limit.Inodes == 0))
             return c.Refuse(Errno.Invalid, $"no such quota is defined for {c.Subject}");
-        return Accept(
+        var stamp = c.StampAt(facts);
+        var limited = Accept(
             c,
-            new QuotaLimited(
-                c.StampAt(facts),
-                c.Subject,
-                new QuotaLimit(c.Volume ?? limit.Volume, c.Inodes ?? limit.Inodes)
-            )
+            new QuotaLimited(stamp, c.Subject, new QuotaLimit(c.Volume ?? limit.Volume, c.Inodes ?? limit.Inodes))
         );
+        return c.Enforces
+            ? limited.And(new AttributesChanged(stamp, "", s.Self!.Attributes.Clear().Add(EnforceKey, "1"), []))
+            : limited;
     }
 
     /// <summary>Who may end a quota node, or remove its directory.</summary>
@@ -85,7 +88,7 @@ public static class QuotaRules
         if (!s.Self!.IsQuotaNode)
             return new QuotaSaid(q.Directory, q.Op, "", null);
         var subjects = SubjectsOf(s.Quota, q.Owner);
-        if (subjects.Count == 0)
+        if (subjects.Count == 0 && !q.AllowsUnlimited)
             return new QuotaSaid(q.Directory, q.Op, $"uid={q.Owner.Uid} gid={q.Owner.Gid} has no quota here", null);
 
         var left = default(ulong?);

@@ -86,6 +86,7 @@ public static class QuotaStore
                     w.Optional(4, m.Volume);
                     w.Optional(5, m.Inodes);
                     w.Flag(6, m.OnlyThere);
+                    w.Flag(7, m.Enforces);
                 },
                 r => new SetQuota(
                     DirectoryWire.To(r),
@@ -95,6 +96,9 @@ public static class QuotaStore
                     r.Optional(5),
                     r.Flag(6)
                 )
+                {
+                    Enforces = r.Flag(7),
+                }
             ),
             DirectoryWire.Command<EndQuotaNode>(
                 "dir.end-quota-node",
@@ -137,6 +141,7 @@ public static class QuotaStore
                     w.UInt(4, m.Volume);
                     w.UInt(5, m.Inodes);
                     w.Value(6, TotalsStore.UsageCodec, new OwnerUsage(m.Owner, m.Share));
+                    w.Flag(7, m.AllowsUnlimited);
                 },
                 r => new AskQuota(
                     DirectoryWire.To(r),
@@ -146,6 +151,9 @@ public static class QuotaStore
                     r.UInt(5),
                     r.Part(6, TotalsStore.UsageCodec).Usage
                 )
+                {
+                    AllowsUnlimited = r.Flag(7),
+                }
             ),
             DirectoryWire.Query<AskShare>(
                 "dir.ask-share",

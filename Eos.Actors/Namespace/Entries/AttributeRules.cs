@@ -54,10 +54,18 @@ public static class AttributeRules
             (c, refusal) = DavRules.Resolve(s.Self!, file, c, facts.Now);
         refusal ??= ValidateValues(c, attributes);
         refusal ??= ValidateSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
+        if (c.Set.Keys.FirstOrDefault(IsOfAccounts) is { } recent)
+            refusal ??= Levels.RequireAccounts(facts.Format, recent);
         if (refusal is not null)
             return c.Refuse(refusal);
-        return Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, c.Set, c.Removed), c.Done());
+        return c.Set.ContainsKey(PosixAcl.AccessKey)
+            ? PosixRules.SetAcl(s, c, file, facts)
+            : Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, c.Set, c.Removed), c.Done());
     }
+
+    /// <summary>Nodes of an older release would ignore these.</summary>
+    private static bool IsOfAccounts(string key) =>
+        PosixAcl.IsKey(key) || key is PosixRules.Key or EntryAcl.OwnerKey or QuotaRules.EnforceKey or BucketPolicy.Key;
 
     private static Refusal? ValidateKeys(DirectoryState s, SetAttributes c, FileRecord? file, bool isOfDav)
     {
@@ -90,18 +98,30 @@ public static class AttributeRules
         var (attributes, file, refusal) = Find(s, c);
         if (refusal is not null)
             return c.Refuse(refusal);
-        var key = c.OfUser ? EntryAcl.UserKey : EntryAcl.SysKey;
-        if (OwnershipRules.ChangeAttribute(c.Call.Caller, s.Self!, file, key) is { } denied)
+        var shares = c.MayShare && !attributes.ContainsKey(EntryAcl.EvaluateKey) && facts.Format >= Levels.OfAccounts;
+        var key =
+            shares ? EntryAcl.OwnerKey
+            : c.OfUser ? EntryAcl.UserKey
+            : EntryAcl.SysKey;
+        if (
+            (
+                shares
+                    ? OwnershipRules.MayShare(c.Call.Caller, s.Self!, file)
+                    : OwnershipRules.ChangeAttribute(c.Call.Caller, s.Self!, file, key)
+            ) is
+            { } denied
+        )
             return c.Refuse(denied);
-        if (c.OfUser && !attributes.ContainsKey(EntryAcl.EvaluateKey))
+        if (c.OfUser && !shares && !attributes.ContainsKey(EntryAcl.EvaluateKey))
             return c.Refuse(Errno.Invalid, $"{EntryAcl.UserKey} says nothing without {EntryAcl.EvaluateKey}");
         var (edit, bad) = AclEdit.Parse(c.Edit, c.OfUser);
         if (bad is not null)
             return c.Refuse(bad);
 
         var old = attributes.GetValueOrDefault(key, "");
-        var text = AclText.Write(edit!.Apply(AclText.Parse(old, c.OfUser).Rules, c.Position));
-        if ((ValidateLength(key, text) ?? ValidateSize(attributes, attributes.SetItem(key, text))) is { } tooLong)
+        var rules = edit!.Apply(AclText.Parse(old, c.OfUser).Rules, c.Position);
+        var text = AclText.Write(shares && file is null ? WithOwner(rules, s.Self!.Owner.Uid) : rules);
+        if ((Check(key, text) ?? ValidateSize(attributes, attributes.SetItem(key, text))) is { } tooLong)
             return c.Refuse(tooLong);
         if (text == old)
             return Decision.Answer(c.Done());
@@ -113,12 +133,36 @@ public static class AttributeRules
         return Decision.Accept(changed, c.Done());
     }
 
+    /// <summary>The owner of a shared directory keeps access to what others create in it.</summary>
+    private static ImmutableArray<AclRule> WithOwner(ImmutableArray<AclRule> rules, uint uid)
+    {
+        var owner = new AclRule(AclSubject.User, uid, "", AclFlags.Read | AclFlags.Write | AclFlags.Browse, 0, 0);
+        var others = rules.RemoveAll(owner.IsAbout);
+        return others.Any(rule => (rule.Grants & (AclFlags.Write | AclFlags.WriteOnce)) != 0)
+            ? others.Add(owner)
+            : others;
+    }
+
+    private static Refusal? CheckShared(string value)
+    {
+        const AclFlags allowed = AclFlags.Read | AclFlags.Write | AclFlags.WriteOnce | AclFlags.Browse;
+        var (rules, error) = AclText.Parse(value, isUser: true);
+        return error
+            ?? (
+                rules.Any(rule => (rule.Grants & ~allowed) != 0)
+                    ? new(Errno.NotPermitted, "an owner grants r, w, wo and x only")
+                    : null
+            );
+    }
+
     /// <summary>Null: a value that may be stored.</summary>
     public static Refusal? Check(string key, string value) =>
         ValidateLength(key, value)
         ?? Encryption.ValidateAttribute(key, value)
+        ?? PosixRules.Check(key, value)
         ?? key switch
         {
+            EntryAcl.OwnerKey => CheckShared(value),
             EntryAcl.SysKey or EntryAcl.UserKey => AclText.Parse(value, key == EntryAcl.UserKey).Bad,
             OwnershipRules.MaskKey when OwnershipRules.Octal(value) is null => new Refusal(
                 Errno.Invalid,
@@ -180,9 +224,11 @@ public static class AttributeRules
     public static ImmutableSortedDictionary<string, string> Inherited(DirectoryRecord parent, string name)
     {
         if ((parent.Mode & Permission.Inherit) == 0)
-            return ImmutableSortedDictionary<string, string>.Empty;
+            return parent.Attributes.RemoveRange(parent.Attributes.Keys.Except([PosixRules.Key, PosixAcl.DefaultKey]));
         var attributes = parent.Attributes.RemoveRange(
-            parent.Attributes.Keys.Where(key => DavRules.IsKey(key) || ObjectAttributes.IsKey(key))
+            parent.Attributes.Keys.Where(key =>
+                DavRules.IsKey(key) || ObjectAttributes.IsKey(key) || key is PosixAcl.AccessKey or QuotaRules.EnforceKey
+            )
         );
         return EntryRoles.OfName(name) switch
         {

@@ -40,6 +40,7 @@ public static class ChildRules
             Times.At(facts.Now),
             DavRules.PassOn(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
+        seed = PosixCreation.Directory(parent, seed, c.Mode);
         if (c.Template is { } template && c.Call.Caller.IsRoot)
             seed = template with { Id = c.Child, Parent = parent.Id, IsQuotaNode = false };
 

@@ -83,7 +83,11 @@ public static class EntryRules
 
         var (leaves, effects) = HandoverRules.Displaced(s, target, c.Displaces, c.Call.Op, source, facts);
         var renamed = new EntryRenamed(c.StampAt(facts), c.From, c.To) { Leaves = leaves };
-        var decision = Decision.Accept(renamed, c.Done(), [.. effects]);
+        var published =
+            IsPublication(c) && source is FileEntry upload
+                ? PosixCreation.Publish(s.Self!, upload, target, c.To, renamed.Stamp, facts)
+                : [];
+        var decision = new Decision(published.Add(renamed), c.Done(), [.. effects]);
         decision = KeyHistory.Keep(s, c.To, decision, c.Displaces?.Bucket) with { Until = leaves?.Number };
         return
             source is FileEntry { File.IsLink: false }
@@ -92,6 +96,9 @@ public static class EntryRules
             ? decision.And(FormerName.Note(renamed))
             : decision;
     }
+
+    private static bool IsPublication(Rename c) =>
+        EntryRoles.OfName(c.From).IsUnfinished() && !EntryRoles.OfName(c.To).IsUnfinished();
 
     /// <summary>What is against an entry taking the place of another; null: nothing, or there is no other.</summary>
     private static Refusal? ValidateReplacing(
@@ -107,7 +114,7 @@ public static class EntryRules
             (FileEntry, FileEntry replaced) when c.Overwrite => AccessRules.Check(
                 c.Call.Caller,
                 s.Self!,
-                Intent.Update,
+                IsPublication(c) ? Intent.Update : Intent.Replace,
                 replaced
             ) ?? HandoverRules.AgainstDisplacing(s, replaced, c.Displaces),
             _ => new Refusal(Errno.Exists, $"'{c.To}' exists"),
@@ -120,7 +127,7 @@ public static class EntryRules
         var old = s.Entries.Find(c.Name);
         if (old is ChildEntry || (old is not null && !c.Replace))
             return c.Refuse(Errno.Exists, $"'{c.Name}' exists");
-        var intent = old is null ? Intent.Create : Intent.Update;
+        var intent = old is null ? Intent.Create : Intent.Replace;
         if (AccessRules.Check(c.Call.Caller, s.Self!, intent, old) is { } denied)
             return c.Refuse(denied);
         if (HardLinkRules.ValidateTaking(s, old) is { } shared)
@@ -186,10 +193,11 @@ public static class EntryRules
             s,
             c.Call,
             c.File,
-            (c.NewMode & FileBits) ?? (uint)facts.Settings.FileMode,
+            PosixCreation.FileMode(s.Self!, c.Name, c.NewMode, facts) & FileBits,
             c.Layout,
             facts
         );
+        file = PosixCreation.WithAcl(s.Self!, file);
         file = file with
         {
             Attributes = file.Attributes.SetItems(c.Attributes),

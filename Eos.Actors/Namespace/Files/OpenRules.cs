@@ -33,7 +33,7 @@ public static class OpenRules
             c.Name,
             c.Plan.File,
             OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!),
-            c.Plan.Mode ?? (uint)facts.Settings.FileMode,
+            PosixCreation.FileMode(s.Self!, c.Name, c.Plan.Mode, facts),
             c.Plan,
             Fresh: !c.Overwrite,
             facts.Now + facts.Settings.OpenExpiry
@@ -54,8 +54,11 @@ public static class OpenRules
             return new Refusal(Errno.Exists, $"'{c.Name}' exists");
         if (c.Plan.IsHeldOpen)
             return AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, (entry as FileEntry)?.File);
-        var isNew = entry is null || RewriteRules.FillsOwn(c, entry);
-        return AccessRules.Check(c.Call.Caller, s.Self!, isNew ? Intent.Create : Intent.Update, entry);
+        var isNew = entry is null || RewriteRules.FillsOwn(s.Self!, c, entry);
+        var judged = c.Plan.Continues || c.Plan.Updates is not null ? PosixRules.AsOpened(c.Call.Caller, entry) : entry;
+        var denied = AccessRules.Check(c.Call.Caller, s.Self!, isNew ? Intent.Create : Intent.Update, judged);
+        var takesOver = entry is not null && c.Plan.Headers?.ContainsKey(PosixRules.Key) == true;
+        return denied ?? (takesOver ? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Replace, entry) : null);
     }
 
     /// <summary>What is against bytes that replace this file, or begin a new one (null).</summary>

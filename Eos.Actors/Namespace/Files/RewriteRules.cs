@@ -25,10 +25,11 @@ internal static class RewriteRules
         };
 
     /// <summary>Who has made an empty file needs no further right to write its first bytes.</summary>
-    public static bool FillsOwn(OpenFile c, DirectoryEntry entry) =>
+    public static bool FillsOwn(DirectoryRecord directory, OpenFile c, DirectoryEntry entry) =>
         c.Plan.Continues
         && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
-        && file.Owner.Uid == c.Call.Caller.Uid;
+        && file.Owner.Uid == c.Call.Caller.Uid
+        && (!directory.IsPosix() || AccessRules.May(c.Call.Caller, directory, Intent.Create));
 
     /// <summary>A mount empties a file before it writes it again. That empty file is no S3 version to keep.</summary>
     public static bool FillsEmptied(OpenPlan plan, FileRecord old) => plan.Continues && IsPlaceholder(old);

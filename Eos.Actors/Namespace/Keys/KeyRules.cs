@@ -117,6 +117,12 @@ internal static class KeyRules
             ? AttributeRules.InheritedFrom(old.File).RemoveRange([ObjectAttributes.Versioned, HardLinkRules.MakerKey])
             : null;
         var attributes = inherited?.SetItems(NewAttributes(c.Change)) ?? NewAttributes(c.Change);
+        decision = decision with
+        {
+            Events = decision.Events.AddRange(
+                PosixCreation.Publish(s.Self!, upload, key.Current, c.Name, stamp, facts)
+            ),
+        };
         decision = decision
             .And(new AttributesChanged(stamp, upload.Name, attributes, []))
             .And(new EntryRenamed(stamp, upload.Name, key.Place) { Leaves = leaves });

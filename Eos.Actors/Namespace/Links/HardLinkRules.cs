@@ -99,7 +99,7 @@ internal static class HardLinkRules
         return leaving.Entries.Find(c.Name) is { } entry
             ? new Decision(
                 [counted, new EntryMoved(stamp, c.Name, c.Target, c.NewName)],
-                new MoveCommitted(c.Directory, c.Call.Op, leaving.Shown(entry)),
+                new MoveCommitted(c.Directory, c.Call.Op, leaving.Departing(entry)),
                 []
             )
             : MoveRules.Abort(c, new Refusal(Errno.NoEntry, $"no name leads to '{c.Name}'"), facts);

@@ -74,7 +74,11 @@ public static class HandoverRules
     }
 
     private static DirectoryRecord SeedOfVersions(DirectoryRecord parent, string name, DirectoryId id, Facts facts) =>
-        new(id, parent.Id, parent.Owner, parent.Mode, Times.At(facts.Now), AttributeRules.Inherited(parent, name));
+        PosixCreation.Directory(
+            parent,
+            new(id, parent.Id, parent.Owner, parent.Mode, Times.At(facts.Now), AttributeRules.Inherited(parent, name)),
+            null
+        );
 
     /// <summary>
     /// Where an entry goes whose name another one takes, and what is to be done about it. Nothing leaves: it is
@@ -155,7 +159,7 @@ public static class HandoverRules
         var attributes = file
             .File.Attributes.RemoveRange([RecycleNames.PathKey, RecycleNames.TraceKey, RecycleNames.VersionKey])
             .SetItems(changes);
-        var leaving = file.File.ChangedAt(facts.Now) with { Attributes = attributes };
+        var leaving = PosixRules.Leaving(s.Self!, file.File.ChangedAt(facts.Now) with { Attributes = attributes });
         return new Handover(s.Handed + 1, op, to.Directory, to.Name, leaving, VersionRules.All, Begins: null)
         {
             Versions = to.Versions,
@@ -197,11 +201,20 @@ public static class HandoverRules
                 Owner = current.Owner,
                 Mode = current.Mode,
                 SetIds = version.Owner == current.Owner ? version.SetIds & current.SetIds : 0,
-                Attributes = version.Attributes.SetItems(
-                    current.Attributes.Where(rule =>
-                        rule.Key is EntryAcl.SysKey or EntryAcl.UserKey or EntryAcl.EvaluateKey
-                    )
-                ),
+                Attributes = version
+                    .Attributes.Remove(PosixAcl.AccessKey)
+                    .Remove(EntryAcl.OwnerKey)
+                    .SetItems(
+                        current.Attributes.Where(rule =>
+                            rule.Key
+                                is EntryAcl.SysKey
+                                    or EntryAcl.UserKey
+                                    or EntryAcl.EvaluateKey
+                                    or EntryAcl.OwnerKey
+                                    or PosixAcl.AccessKey
+                                    or PosixRules.Key
+                        )
+                    ),
             };
 
     /// <summary>Nobody's permissions are checked here, so only what Eos has made a version may go.</summary>

@@ -26,4 +26,7 @@ public enum Intent
 
     /// <summary>Bring a name in by renaming.</summary>
     RenameIn,
+
+    /// <summary>Put another entry under the name of a file. The file's own mode does not count for that.</summary>
+    Replace,
 }

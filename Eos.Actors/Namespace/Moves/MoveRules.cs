@@ -103,7 +103,7 @@ public static class MoveRules
             case FileEntry when c.IsDirectory:
                 return new Refusal(Errno.NotADirectory, $"'{c.Name}' is no directory");
             case FileEntry file when c.Overwrite:
-                return AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file)
+                return AccessRules.Check(c.Call.Caller, s.Self!, Intent.Replace, file)
                     ?? HandoverRules.AgainstDisplacing(s, file, c.Displaces);
             default:
                 return new Refusal(Errno.Exists, $"'{c.Name}' exists");
@@ -127,7 +127,7 @@ public static class MoveRules
             return HardLinkRules.Leave(s, c, (FileEntry)entry, facts);
         return Decision.Accept(
             new EntryMoved(c.StampAt(facts), c.Name, c.Target, c.NewName),
-            new MoveCommitted(c.Directory, c.Call.Op, s.Shown(entry))
+            new MoveCommitted(c.Directory, c.Call.Op, s.Departing(entry))
         );
     }
 
@@ -166,7 +166,12 @@ public static class MoveRules
     /// <summary>In the target: the answer to <see cref="AskMove"/>.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
-            ? TapeNotices.Add(s, m, EscapedKeys.Add(s, LinkCounts.Add(s, End(s, held, m.Entry, null, facts))), facts)
+            ? TapeNotices.Add(
+                s,
+                m,
+                VersionModes.Add(s, EscapedKeys.Add(s, LinkCounts.Add(s, End(s, held, m.Entry, null, facts)))),
+                facts
+            )
             : Decision.Nothing;
 
     /// <summary>The held name becomes the entry's, or is free again.</summary>

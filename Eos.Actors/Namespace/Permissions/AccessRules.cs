@@ -13,7 +13,7 @@ namespace Eos.Namespace;
 /// The rules are the `sys.acl` of the directory and of the file, plus one `user.acl`: the file's if the file has
 /// `sys.eval.useracl`, otherwise the directory's if the directory has it. A token replaces mode bits, rules and roles,
 /// and never grants more than its issuer has. <see cref="OwnershipRules"/> covers changes to an entry's mode, owner and
-/// attributes.
+/// attributes, and <see cref="PosixRules"/> the files whose own mode counts.
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -87,7 +87,7 @@ public static class AccessRules
             caller,
             acl.Sys.About(caller).AsSpan(),
             own.Sys.About(caller).AsSpan(),
-            user.About(caller).AsSpan()
+            user.About(caller).AddRange(acl.Shared.About(caller)).AsSpan()
         );
     }
 
@@ -114,7 +114,7 @@ public static class AccessRules
         FileRecord? file
     ) =>
         JudgeRights(caller, directory, intent, of, file)
-        ?? DavRules.Validate(caller, directory, intent, file)
+        ?? DavRules.Validate(caller, directory, intent == Intent.Replace ? Intent.Update : intent, file)
         ?? RetentionRules.Validate(caller, intent, file);
 
     private static Refusal? JudgeRights(
@@ -127,14 +127,16 @@ public static class AccessRules
     {
         if (caller.IsRoot)
             return null;
+        if (caller.Linked is { } linked && linked.Home == directory.Id)
+            return JudgeLinked(caller, directory, intent, file?.Id == linked.File ? file : null);
         if (caller.Versions is { } versions && versions.Directory == directory.Id)
             return JudgeVersion(
                 versions,
                 intent,
                 RightsOf(caller, directory with { Attributes = directory.Attributes.Clear() }, file)
-            );
+            ) ?? JudgeVersionMode(caller, directory, intent, file);
         if (
-            intent is Intent.Read or Intent.Update or Intent.Delete
+            intent is Intent.Read or Intent.Update or Intent.Replace or Intent.Delete
             && IsOwnUpload(caller, directory, of)
             && JudgeRights(caller, directory, Intent.Create, null, null) is null
         )
@@ -146,35 +148,62 @@ public static class AccessRules
             if (refusalOfIssuer is not null)
                 return refusalOfIssuer;
         }
-        var bits = caller.Token is null
-            ? Permission.FindNeeds(directory.Mode, directory.Owner.Uid, directory.Owner.Gid, caller)
-            : Need.None;
+        var bits = caller.Token is null ? PosixRules.BitsOf(caller, directory) : Need.None;
         var rights = RightsOf(caller, directory, file);
 
         var enters = MayEnter(caller, bits, rights);
         if (intent == Intent.Enter)
             return enters ? null : new Refusal(Errno.AccessDenied, "no permission to enter");
+        var own = file is not null && PosixRules.Counts(directory, file) ? file : null;
         if (intent == Intent.Read)
-            return enters && MayRead(caller, bits, rights)
+            return
+                enters
+                && (own is null ? MayRead(caller, bits, rights) : MayReadByMode(caller, directory, bits, rights, own))
                 ? null
                 : new Refusal(Errno.AccessDenied, "no permission to read");
-
         if (rights.Grants(AclFlags.Immutable))
             return Immutable;
+        if (intent == Intent.Update && own is not null)
+        {
+            if (!MayUse(caller, own, Need.Write, bits, rights) || !enters)
+                return No("no permission to write the file");
+            if (directory.IsPosix())
+                return Update(caller, directory, rights, of: null);
+        }
+
         var writesByBits = bits.HasFlag(Need.Enter | Need.Write);
         var writes = writesByBits || rights.Grants(AclFlags.Write | AclFlags.WriteOnce);
         if (!enters || !writes || rights.Denies(AclFlags.Write))
             return No("no write permission in the directory");
         return intent switch
         {
-            Intent.Update => Update(caller, directory, rights, of),
+            Intent.Update or Intent.Replace => Update(caller, directory, rights, of),
             Intent.Delete or Intent.RenameOut => Delete(caller, directory, rights, writesByBits, of),
             _ => null,
         };
     }
 
-    /// <summary>
-    /// A rule of the version itself still denies reading, so that a new file never opens the old contents.
+    /// <summary>A hard link opens its file as far as the file's mode says, and nothing else in its home.</summary>
+    private static Refusal? JudgeLinked(Caller caller, DirectoryRecord home, Intent intent, FileRecord? file)
+    {
+        var rights = RightsOf(caller, home, file);
+        var isAllowed =
+            file is not null
+            && PosixRules.Counts(home, file)
+            && !rights.Denies(AclFlags.Browse)
+            && intent switch
+            {
+                Intent.Enter => true,
+                Intent.Read => MayUse(caller, file, Need.Read, Need.Enter, rights),
+                Intent.Update => MayUse(caller, file, Need.Write, Need.Enter, rights)
+                    && !rights.Grants(AclFlags.Immutable)
+                    && !MayNot(rights, AclFlags.Update),
+                _ => false,
+            };
+        return isAllowed ? null : new Refusal(Errno.AccessDenied, "no permission for the file of this hard link");
+    }
+
+    /// <summary>A rule of the version itself still denies reading, so that a new file never opens the old contents.
     /// </summary>
     private static Refusal? JudgeVersion(VersionAccess access, Intent intent, AclRights own) =>
         intent switch
@@ -212,6 +241,40 @@ public static class AccessRules
         if (caller.IsDaemon)
             return true;
         return !rights.Denies(AclFlags.Read) && (bits.HasFlag(Need.Read) || rights.Grants(AclFlags.Read));
+    }
+
+    /// <summary>A private file outside a POSIX tree also needs what its directory asks for.</summary>
+    private static bool MayReadByMode(
+        Caller caller,
+        DirectoryRecord directory,
+        Need bits,
+        AclRights rights,
+        FileRecord file
+    ) =>
+        caller.IsDaemon
+        || (MayUse(caller, file, Need.Read, bits, rights) && (directory.IsPosix() || MayRead(caller, bits, rights)));
+
+    /// <summary>A rule that only lets a caller pass through a directory opens no file there by its mode.</summary>
+    private static bool MayUse(Caller caller, FileRecord file, Need need, Need bits, AclRights rights)
+    {
+        var passesOnly =
+            !bits.HasFlag(Need.Enter) && !rights.Grants(AclFlags.Read | AclFlags.Write | AclFlags.WriteOnce);
+        return !rights.Denies(need == Need.Read ? AclFlags.Read : AclFlags.Write)
+            && PosixRules.Allows(caller, passesOnly ? file with { Mode = 0 } : file, need, rights);
+    }
+
+    /// <summary>A new file of the same name never opens the versions of a private one.</summary>
+    private static Refusal? JudgeVersionMode(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
+    {
+        var user = caller.Token?.Issuer is { } issuer ? WithoutToken(issuer, caller) : caller;
+        return
+            intent == Intent.Read
+            && file is not null
+            && !caller.IsDaemon
+            && PosixRules.IsPrivate(directory, file)
+            && !PosixRules.Allows(user, file, Need.Read, RightsOf(user, directory, file))
+            ? new Refusal(Errno.AccessDenied, "no permission to read")
+            : null;
     }
 
     private static Refusal? Update(Caller caller, DirectoryRecord directory, AclRights rights, Owner? of)

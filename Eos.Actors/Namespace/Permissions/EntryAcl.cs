@@ -14,9 +14,15 @@ public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
     /// <summary>Where it is set, `user.acl` counts.</summary>
     public const string EvaluateKey = "sys.eval.useracl";
 
+    /// <summary>With whom an owner shares where `user.acl` does not count. It counts beside all other rules.</summary>
+    internal const string OwnerKey = "sys.owner.acl";
+
     public static readonly EntryAcl None = new(RuleSet.None, RuleSet.None, false);
 
-    public bool IsEmpty => Sys.IsEmpty && (User.IsEmpty || !EvaluatesUser);
+    /// <summary>The rules of <see cref="OwnerKey"/>.</summary>
+    internal RuleSet Shared { get; init; } = RuleSet.None;
+
+    public bool IsEmpty => Sys.IsEmpty && Shared.IsEmpty && (User.IsEmpty || !EvaluatesUser);
 
     public static EntryAcl Parse(ImmutableSortedDictionary<string, string> attributes)
     {
@@ -25,9 +31,13 @@ public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
         var sys = attributes.GetValueOrDefault(SysKey, "");
         var user = attributes.GetValueOrDefault(UserKey, "");
         var evaluates = attributes.ContainsKey(EvaluateKey);
-        return sys.Length + user.Length == 0 && !evaluates
+        var shared = attributes.GetValueOrDefault(OwnerKey, "");
+        return sys.Length + user.Length + shared.Length == 0 && !evaluates
             ? None
-            : new EntryAcl(RuleSet.Parse(sys, false), RuleSet.Parse(user, true), evaluates);
+            : new EntryAcl(RuleSet.Parse(sys, false), RuleSet.Parse(user, true), evaluates)
+            {
+                Shared = RuleSet.Parse(shared, true),
+            };
     }
 }
 

@@ -36,10 +36,13 @@ public static class OwnershipRules
         var mode = c.Mode & (mask | Sticky) & (Bits | Sticky);
         if (file is null && (c.Mode & NoInheritance) == 0)
             mode |= Permission.Inherit;
+        var mayKeep =
+            file is null && s.Self!.IsPosix() && ((c.SetIds & SetIds.Exact) == 0 || (c.SetIds & SetIds.Group) != 0);
+        var kept = mayKeep ? s.Self!.SetIds & SetIds.Group : 0;
         return Decision.Accept(
             new ModeChanged(c.StampAt(facts), c.Name, mode)
             {
-                SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds),
+                SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds) | kept,
             },
             c.Done(),
             file is null ? InformParent(s, c, s.Self!.Owner, mode) : []
@@ -103,7 +106,7 @@ public static class OwnershipRules
 
     /// <summary>
     /// Those with `c` in `sys.acl`. With `c` in `user.acl` an owner may give a file away, but no directory, and others
-    /// may take: to themselves and a group of theirs.
+    /// may take: to themselves and a group of theirs. With POSIX permissions an owner may choose a group of his.
     /// </summary>
     public static Refusal? MayChangeOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted)
     {
@@ -113,7 +116,13 @@ public static class OwnershipRules
         var now = file?.Owner ?? directory.Owner;
         var isSelf = wanted.Uid == caller.Uid && (wanted.Gid == now.Gid || caller.IsIn(wanted.Gid));
         var ownsFile = file is not null && caller.Uid == now.Uid;
-        return rights.Grants(AclFlags.ChangeOwner) || (rights.TakesOwnership && (ownsFile || isSelf))
+        var changesOwnGroup =
+            isSelf
+            && caller.Uid == now.Uid
+            && caller.Token is null
+            && !rights.Denies(AclFlags.ChangeOwner)
+            && (directory.IsPosix() || (file is not null && PosixRules.Counts(directory, file)));
+        return changesOwnGroup || rights.Grants(AclFlags.ChangeOwner) || (rights.TakesOwnership && (ownsFile || isSelf))
             ? null
             : No("no permission to change the owner");
     }
@@ -124,6 +133,8 @@ public static class OwnershipRules
     /// </summary>
     public static Refusal? ChangeAttribute(Caller caller, DirectoryRecord directory, FileRecord? file, string key)
     {
+        if (PosixAcl.IsKey(key))
+            return PosixRules.MayChangeAcl(caller, directory, file, key);
         if (caller.IsRoot || caller.IsSudoer)
             return null;
         var needed = key switch
@@ -146,7 +157,19 @@ public static class OwnershipRules
         AttributeRules.Effective(caller, directory).TryGetValue(OwnerKey, out var listed)
         && (listed == "*" || (caller.Auth.Length > 0 && listed.Split(',').Contains(caller.Auth)))
             ? directory.Owner
-            : new Owner(caller.Uid, caller.Gid);
+            : new Owner(
+                caller.Uid,
+                (directory.SetIds & SetIds.Group) != 0 && directory.IsPosix() ? directory.Owner.Gid : caller.Gid
+            );
+
+    /// <summary>An owner may share what he could open to everybody by its mode.</summary>
+    internal static Refusal? MayShare(Caller caller, DirectoryRecord directory, FileRecord? file) =>
+        caller.Uid == (file?.Owner ?? directory.Owner).Uid
+        && caller.Token is null
+        && !AttributeRules.Effective(caller, directory).ContainsKey(MaskKey)
+        && (file is null || PosixRules.Counts(directory, file))
+            ? MayChangeMode(caller, directory, file)
+            : No($"only an owner shares, and not under {MaskKey}; a file needs POSIX permissions");
 
     /// <summary>`sys.*` is shown to those who may change some of it.</summary>
     public static bool SeesSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file = null) =>

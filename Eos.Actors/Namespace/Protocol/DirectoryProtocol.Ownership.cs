@@ -53,6 +53,9 @@ public static partial class DirectoryProtocol
         uint? Position
     ) : IOwnershipCommand
     {
+        /// <summary>No list was named: where `user.acl` does not count, the owner's own one is meant.</summary>
+        internal bool MayShare { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             AttributeRules.EditAcl(directory, this, facts);
     }
@@ -163,8 +166,10 @@ public static class OwnershipWire
                     w.Flag(4, m.OfUser);
                     w.Text(5, m.Edit);
                     w.Optional(6, m.Position);
+                    w.Flag(7, m.MayShare);
                 },
-                (d, c, n, r) => new EditAcl(d, c, n, r.Flag(4), r.Text(5), (uint?)r.Optional(6))
+                (d, c, n, r) =>
+                    new EditAcl(d, c, n, r.Flag(4), r.Text(5), (uint?)r.Optional(6)) { MayShare = r.Flag(7) }
             ),
             Command<SetAttributes>(
                 "dir.set-attributes",

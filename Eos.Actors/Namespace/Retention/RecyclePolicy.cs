@@ -80,9 +80,11 @@ public sealed record RecyclePolicy
                     ? (this with { RemoveInterval = remove }, null)
                     : Bad("a time of 10 s at least");
             case "size":
-                return Scaled(value) is { } size ? (this with { Size = size }, null) : Bad("a number of bytes");
+                return ByteCount.Parse(value) is { } size
+                    ? (this with { Size = size }, null)
+                    : Bad("a number of bytes");
             case "inodes":
-                return Scaled(value) is { } inodes ? (this with { Inodes = inodes }, null) : Bad("a number");
+                return ByteCount.Parse(value) is { } inodes ? (this with { Inodes = inodes }, null) : Bad("a number");
             case "ratio":
                 return
                     double.TryParse(value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var ratio)
@@ -124,21 +126,4 @@ public sealed record RecyclePolicy
     private static string YesNo(bool value) => value ? "yes" : "no";
 
     private static string Seconds(TimeSpan time) => ((long)time.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-
-    /// <summary>A number with k, M, G, T, P or E behind it, powers of 1000.</summary>
-    private static ulong? Scaled(string text)
-    {
-        var scale =
-            text.Length > 0 ? "kMGTPE".IndexOf(text[^1] == 'K' ? 'k' : text[^1], StringComparison.Ordinal) + 1 : 0;
-        return
-            ulong.TryParse(
-                scale > 0 ? text.AsSpan(0, text.Length - 1) : text,
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            && number <= ulong.MaxValue / (ulong)Math.Pow(1000, scale)
-            ? number * (ulong)Math.Pow(1000, scale)
-            : null;
-    }
 }

@@ -32,13 +32,17 @@ public sealed partial record DirectoryState
     {
         if (Entries.Find(x.Name) is not { } entry)
             return this; // as in FindFile
-        var left = Shown(entry);
+        var left = Departing(entry);
         var next = left is FileEntry file
             ? WithDeparted(file.File.Id, x.Stamp.At).WithoutDeletionsOf(file.File.Id, file.Unlinked)
             : this;
         var outcome = new MoveOutcome(x.Stamp.Op, left, x.Target, x.NewName, HasRows: true, Errno.None, "");
         return next.WithoutName(entry).WithMove(outcome);
     }
+
+    /// <summary>An entry as another directory gets it.</summary>
+    internal DirectoryEntry Departing(DirectoryEntry entry) =>
+        Shown(entry) is FileEntry file ? file with { File = PosixRules.Leaving(Self!, file.File) } : entry;
 
     internal DirectoryState WithMoveAborted(MoveAborted x) =>
         WithMove(new MoveOutcome(x.Stamp.Op, null, default, "", HasRows: false, x.Why, x.Text));
@@ -64,7 +68,7 @@ public sealed partial record DirectoryState
         return x.Entry switch
         {
             FileEntry moved => next.WithReturned(moved.File.Id)
-                .WithEntry(new FileEntry(x.Name, moved.File.ChangedAt(x.Stamp.At)))
+                .WithEntry(new FileEntry(x.Name, PosixRules.Arriving(Self!, moved.File).ChangedAt(x.Stamp.At)))
                 .WithUnlinked(moved.File.Id, moved.Unlinked),
             ChildEntry child => next.WithEntry(new ChildEntry(x.Name, child.Seed with { Parent = Self!.Id })),
             var other => throw new InvalidOperationException($"no way to move {other.GetType().Name} in"),

@@ -100,6 +100,7 @@ public sealed partial record DirectoryState
         );
         if (open.Plan.Headers is { } headers)
             file = file with { Attributes = file.Attributes.SetItems(headers) };
+        file = PosixCreation.Committed(Self!, old, file, open.Plan.Headers?.ContainsKey(PosixRules.Key) == true);
         if (open.Plan.Continues && old is not null)
             file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is not null);
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);

@@ -16,7 +16,11 @@ internal readonly record struct MacaroonCheck(MacaroonBearer? Bearer, Refusal? R
 /// <param name="RealPath">The same without symbolic links, as they were then.</param>
 internal sealed record MacaroonOrigin(ulong Generation, uint Uid, uint Gid, string Path, string RealPath)
 {
-    public string Write() => $"{Generation} {Uid} {Gid} {HttpUrl.Escape(Path)} {HttpUrl.Escape(RealPath)}";
+    /// <summary>Empty in older macaroons.</summary>
+    public string Lineage { get; init; } = "";
+
+    public string Write() =>
+        $"{Generation} {Uid} {Gid} {HttpUrl.Escape(Path)} {HttpUrl.Escape(RealPath)} {Lineage}".TrimEnd();
 
     /// <param name="identifier">Genuine, as <see cref="Write"/> has made it.</param>
     public static MacaroonOrigin Read(string identifier)
@@ -28,7 +32,10 @@ internal sealed record MacaroonOrigin(ulong Generation, uint Uid, uint Gid, stri
             uint.Parse(parts[2], CultureInfo.InvariantCulture),
             Uri.UnescapeDataString(parts[3]),
             Uri.UnescapeDataString(parts[4])
-        );
+        )
+        {
+            Lineage = string.Join(' ', parts[5..]),
+        };
     }
 }
 
@@ -74,7 +81,8 @@ internal static class MacaroonRules
         }
         var below = origin.Path == "/" ? scope.Path[1..] : scope.Path[origin.Path.Length..];
         var real = scope with { Path = origin.RealPath + below };
-        return new MacaroonCheck(new MacaroonBearer(origin.Uid, origin.Gid, new Scopes([scope, real])), null);
+        var lineage = origin.Lineage.Length > 0 ? origin.Lineage : Lineage.OfUser(origin.Uid);
+        return new MacaroonCheck(new(origin.Uid, origin.Gid, new Scopes([scope, real])) { Lineage = lineage }, null);
     }
 
     private static (Scope, Refusal?) Narrow(Scope scope, string caveat, Instant now)

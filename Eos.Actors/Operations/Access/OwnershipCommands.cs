@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -38,7 +39,16 @@ public static class OwnershipCommands
                 var set = x.Set;
                 var removed =
                     x.Removed.Length == 0 ? System.Collections.Immutable.ImmutableArray<string>.Empty : [x.Removed];
-                foreach (var key in new[] { EntryAcl.SysKey, EntryAcl.UserKey })
+                foreach (
+                    var key in new[]
+                    {
+                        EntryAcl.SysKey,
+                        EntryAcl.UserKey,
+                        EntryAcl.OwnerKey,
+                        PosixAcl.AccessKey,
+                        PosixAcl.DefaultKey,
+                    }
+                )
                     if (set.TryGetValue(key, out var text))
                         set = set.SetItem(key, AclText.Numbered(text, users.Uid, users.Gid));
                 return (
@@ -69,6 +79,13 @@ public static class OwnershipCommands
         var ofUser = x.OfUser ?? !who.IsSudoer;
         return AclEdit.Parse(edit, ofUser).Bad is { } bad
             ? (null, bad)
-            : ((d, call, name) => new DirectoryProtocol.EditAcl(d, call, name, ofUser, edit, x.Position), null);
+            : (
+                (d, call, name) =>
+                    new DirectoryProtocol.EditAcl(d, call, name, ofUser, edit, x.Position)
+                    {
+                        MayShare = ofUser && x.OfUser is null,
+                    },
+                null
+            );
     }
 }

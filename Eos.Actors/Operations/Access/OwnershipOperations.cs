@@ -135,7 +135,10 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
             $"{times.Born.Seconds}.{times.Born.NanosecondOfSecond:000000000}"
         );
         var hidden = attributes.Keys.Where(key =>
-            key.StartsWith("sys.", StringComparison.Ordinal) && !WriteLock.IsKey(key)
+            key.StartsWith("sys.", StringComparison.Ordinal)
+            && !WriteLock.IsKey(key)
+            && !PosixAcl.IsKey(key)
+            && key != PosixRules.Key
         );
         return new AttributeList(
             Op,
@@ -161,13 +164,18 @@ public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, Opera
         var attributes = found is FoundFile file
             ? file.Record.Attributes
             : await EffectiveAsync(((FoundDirectory)found).Record);
-        return new AclListing(Op, path.ToString(), Shown(EntryAcl.SysKey), Shown(EntryAcl.UserKey));
+        return new AclListing(
+            Op,
+            path.ToString(),
+            Shown(EntryAcl.SysKey),
+            string.Join(',', new[] { Shown(EntryAcl.UserKey), Shown(EntryAcl.OwnerKey) }.Where(text => text.Length > 0))
+        );
 
         string Shown(string key) =>
             string.Join(
                 ',',
                 AclText
-                    .Parse(attributes.GetValueOrDefault(key, ""), key == EntryAcl.UserKey)
+                    .Parse(attributes.GetValueOrDefault(key, ""), key != EntryAcl.SysKey)
                     .Rules.Select(r => AclText.Write(r, Named))
             );
     }

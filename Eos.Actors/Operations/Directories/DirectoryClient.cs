@@ -46,6 +46,9 @@ public class DirectoryClient
     {
         /// <summary>The bucket above it that keeps versions, or has kept them. Null: there is none.</summary>
         internal DirectoryRecord? BucketAbove { get; init; }
+
+        /// <summary>The quota node above it has <see cref="QuotaRules.EnforceKey"/>.</summary>
+        internal bool IsEnforcedAbove { get; init; }
     }
 
     /// <summary>A directory that was found by its path, and what it says of itself.</summary>
@@ -53,6 +56,10 @@ public class DirectoryClient
     {
         /// <summary>The quota node that accounts for what is in the directory.</summary>
         public DirectoryId? DeepestQuotaNode => Record.IsQuotaNode ? Record.Id : QuotaAbove?.Node;
+
+        /// <summary>That node enforces its limits, whatever the space says.</summary>
+        internal bool IsQuotaEnforced =>
+            Record.IsQuotaNode ? Record.Attributes.ContainsKey(QuotaRules.EnforceKey) : IsEnforcedAbove;
 
         /// <summary>The bucket that it is or lies in, if that may have S3 versions.</summary>
         internal DirectoryRecord? Bucket => BucketRules.HasVersioning(Record) ? Record : BucketAbove;

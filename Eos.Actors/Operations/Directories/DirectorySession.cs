@@ -58,8 +58,14 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public void LearnVersionAccess(VersionAccess access) => _caller = Caller with { Versions = access };
 
+    /// <summary>The home of <see cref="Caller.Linked"/>, which is reached without entering those above it.</summary>
+    public string? LinkedHome { get; private set; }
+
+    public void LearnLinkedFile(EosPath home, LinkedFile file) =>
+        (LinkedHome, _caller) = ($"{home}", Caller with { Linked = file });
+
     /// <summary>Where the caller may go at all.</summary>
-    public PathLimits Limits { get; } = new(who, facts.PublicAccessLevel);
+    public PathLimits Limits { get; } = new(who, facts.PublicAccessLevel) { Denials = new(who, facts.Clock) };
 
     /// <summary>Who asks, with what spaces say of the rules in directories.</summary>
     public Caller Caller =>

@@ -62,6 +62,7 @@ internal sealed class PathWalker(DirectorySession session)
         var at = DirectoryId.Root;
         var quotaAbove = default((DirectoryId, int)?);
         var bucket = default(DirectoryRecord);
+        var isEnforced = false;
         var walks = 1;
         for (var depth = 0; depth < way.Names.Length; depth++)
         {
@@ -78,13 +79,21 @@ internal sealed class PathWalker(DirectorySession session)
                 continue;
             }
             await session.LearnLinkAsync(point.Record);
-            if (AccessRules.Check(session.Caller, point.Record, Intent.Enter) is { } denied)
+            if (point.Record.Attributes.ContainsKey(BucketPolicy.Key))
+                session.Limits.Denials.Learn(way.Above(depth), point.Record);
+            if (
+                AccessRules.Check(session.Caller, point.Record, Intent.Enter) is { } denied
+                && session.LinkedHome != $"{way}"
+            )
                 return session.Refuse(denied, path);
             switch (point.Entry)
             {
                 case ChildEntry child:
                     if (point.Record.IsQuotaNode)
-                        quotaAbove = (at, depth);
+                        (quotaAbove, isEnforced) = (
+                            (at, depth),
+                            point.Record.Attributes.ContainsKey(QuotaRules.EnforceKey)
+                        );
                     bucket = BucketRules.HasVersioning(point.Record) ? point.Record : bucket;
                     if (EntryRoles.OfName(name) == EntryRole.VersionDirectory && !session.Caller.IsRoot)
                         await LearnVersionAccessAsync(point.Record, child);
@@ -108,7 +117,7 @@ internal sealed class PathWalker(DirectorySession session)
                     return NotThere(path);
             }
         }
-        return new Place(at, way, links, quotaAbove) { BucketAbove = bucket };
+        return new Place(at, way, links, quotaAbove) { BucketAbove = bucket, IsEnforcedAbove = isEnforced };
     }
 
     /// <summary>Null: this node has not seen it lately.</summary>
@@ -154,7 +163,7 @@ internal sealed class PathWalker(DirectorySession session)
         if (place.Links > 0)
             ForgetWay(file, file.Names.Length - 1); // this may be a second try, after an old way has misled the first
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
-        return isElsewhere && !await MayReachAsync(file)
+        return isElsewhere && !await MayReachAsync(file) && !await TryOpenAsync(place, name, file)
             ? session.Refuse(Errno.AccessDenied, $"{link}: no permission in the directory of its file")
             : file;
     }
@@ -188,6 +197,7 @@ internal sealed class PathWalker(DirectorySession session)
         if (session.Facts.Cache.Record(place.Directory, session.Facts.Now) is { } known)
         {
             await session.LearnLinkAsync(known);
+            session.Limits.Denials.Learn(place.Path, known);
             return new KnownPlace(place, known);
         }
         (var asked, end) = await AskAtAsync(path, directory => session.Lookup(directory, ""), links, isLimited: false);
@@ -235,10 +245,20 @@ internal sealed class PathWalker(DirectorySession session)
             var (place, end) = await ResolveAsync(path, links);
             if (end is not null)
                 return new(end);
+            if (isLimited && session.Limits.Denials.Needs(place.Path))
+                await KnowAsync(path, links);
             var message = messageTo(place.Directory);
             if (isLimited && session.Limits.Tell(place.Path, message) is { } limit)
                 return session.Refuse(limit);
             var reply = await session.AskAsync(message);
+            if (((reply as DirectoryProtocol.Found)?.Self ?? (reply as DirectoryProtocol.Page)?.Self) is { } self)
+                session.Limits.Denials.Learn(place.Path, self);
+            if (
+                isLimited
+                && reply is DirectoryProtocol.Page
+                && session.Limits.Denials.Listing(place.Path) is { } unlisted
+            )
+                return session.Refuse(unlisted);
             answered = (place, reply);
             if (reply is DirectoryProtocol.LinkWanted wanted)
                 await session.LearnLinkAsync(wanted.Link);
@@ -326,6 +346,26 @@ internal sealed class PathWalker(DirectorySession session)
         return end is null
             ? AccessRules.May(session.Caller, parent.Record, Intent.Enter)
             : end is not Refused { Why: Errno.AccessDenied };
+    }
+
+    /// <summary>With POSIX permissions, a link that the file's owner has made works whatever the home allows.</summary>
+    private async Task<bool> TryOpenAsync(Place place, string name, EosPath file)
+    {
+        if (
+            session.Limits.Look(file) is not null
+            || session.Caller.Token is not null
+            || session.LinkedHome is not null
+            || await session.AskAsync(session.Lookup(place.Directory, name))
+                is not DirectoryProtocol.Found { Entry: FileEntry link } found
+            || !found.Self.IsPosix()
+            || !AccessRules.May(session.Caller, found.Self, Intent.Enter)
+            || await SharedFiles.Of(session).FindAsync(place.Directory, file.Name) is not { } home
+            || HardLinkRules.MakerOf(link.File)?.Uid is not { } maker
+            || (maker != 0 && maker != home.File.File.Owner.Uid)
+        )
+            return false;
+        session.LearnLinkedFile(file.Parent, new(home.Directory, home.File.File.Id));
+        return true;
     }
 
     private async Task LearnVersionAccessAsync(DirectoryRecord parent, ChildEntry versions)

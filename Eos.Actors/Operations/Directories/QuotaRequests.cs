@@ -31,11 +31,7 @@ internal sealed class QuotaRequests(DirectorySession session)
         Usage credit = default
     )
     {
-        if (
-            session.Who.Uid == 0
-            || place.DeepestQuotaNode is not { } node
-            || !session.Facts.View().Configuration.IsOn(space, "quota")
-        )
+        if (session.Who.Uid == 0 || FindNode(place, space) is not { } node)
             return (null, null);
         var owner = OwnershipRules.OwnerOfNew(session.Caller, place.Record);
         var reply = await session.AskAsync(MayHave(default));
@@ -52,21 +48,27 @@ internal sealed class QuotaRequests(DirectorySession session)
         return said.Refusal.Length > 0 ? (new Refusal(Errno.QuotaExceeded, said.Refusal), null) : (null, said.Left);
 
         QuotaProtocol.AskQuota MayHave(Usage counted) =>
-            new(node, session.Facts.NewOp(), owner, volume, 1, counted + credit);
+            new(node, session.Facts.NewOp(), owner, volume, 1, counted + credit) { AllowsUnlimited = !IsOn(space) };
     }
 
     /// <summary>By how many bytes on disks the files of an owner may grow; null: by any number.</summary>
     public async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
     {
-        if (
-            owner.Uid == 0
-            || place.DeepestQuotaNode is not { } node
-            || !session.Facts.View().Configuration.IsOn(space, "quota")
-        )
+        if (owner.Uid == 0 || FindNode(place, space) is not { } node)
             return null;
         var reply = await session.AskAsync(
             new QuotaProtocol.AskQuota(node, session.Facts.NewOp(), owner, 0, 0, default)
+            {
+                AllowsUnlimited = !IsOn(space),
+            }
         );
         return reply is QuotaProtocol.QuotaSaid said ? (said.Refusal.Length > 0 ? 0 : said.Left) : null;
     }
+
+    /// <summary>The quota node whose limits hold in a directory. Null: none does.</summary>
+    public DirectoryId? FindNode(KnownPlace place, string space) =>
+        place.DeepestQuotaNode is { } node && (place.IsQuotaEnforced || IsOn(space)) ? node : null;
+
+    /// <summary>Whether the space enforces quota, so that nobody writes below a node without a limit.</summary>
+    public bool IsOn(string space) => session.Facts.View().Configuration.IsOn(space, "quota");
 }

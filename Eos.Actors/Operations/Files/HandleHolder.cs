@@ -28,10 +28,12 @@ internal sealed record HandleHolder(VirtualIdentity Who)
             w.Map(7, h.Options);
             w.Optional(8, h.Replaces?.Value);
             w.Part(9, CallerWire.Shape, h.Who.Principal?.Caller);
+            w.Text(10, h.Who.Lineage);
         },
         r => new HandleHolder(
             new VirtualIdentity(r.Part(1, CallerWire.Shape), r.Text(2), r.Text(3), (Proof)r.UInt(4))
             {
+                Lineage = r.Text(10),
                 Principal = r.OptionalPart(9, CallerWire.Shape) is { } principal
                     ? new(principal, "", r.Text(3), (Proof)r.UInt(4))
                     : null,

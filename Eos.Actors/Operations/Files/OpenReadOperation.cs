@@ -39,6 +39,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
+        if (Limits.Denials.Object(real, "GetObject") is { } byPolicy)
+            return Refuse(byPolicy);
         return await CheckReadAsync(found) is { } denied
             ? Refuse(denied, path)
             : await OpenAsync(path, real, found, options);

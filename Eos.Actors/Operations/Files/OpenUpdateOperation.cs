@@ -37,7 +37,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        return AccessRules.Check(Caller, found.Self, Intent.Update, found.Entry) is { } denied
+        // Only a mount says when it has written.
+        var judged = request.Modified is null ? found.Entry : PosixRules.AsOpened(Caller, found.Entry);
+        return AccessRules.Check(Caller, found.Self, Intent.Update, judged) is { } denied
             ? Refuse(denied, path)
             : await OpenAsync(path, real, found);
     }
@@ -286,7 +288,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             new CapabilityGrant(Writer.Uid, Writer.Gid, Facts.Now + Facts.Settings.CapabilityLife)
         )
         {
-            IsWriteOnly = AccessRules.Check(Caller, found.Self, Intent.Read, file) is not null,
+            IsWriteOnly =
+                (AccessRules.Check(Caller, found.Self, Intent.Read, file) ?? Limits.Denials.Object(path, "GetObject"))
+                    is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
             Modified = Held?.Modified ?? request.Modified,

@@ -127,6 +127,12 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Bucket = bucket,
             Limit = left is { } volume ? choice.Layout.LogicalOf(volume) : null,
         };
+        if (CopiedPermissions.AreAskedFor(request.Options))
+            plan = await new CopiedPermissions(request.Head, Who, Facts, Context).ApplyAsync(
+                plan,
+                directory.Record,
+                request.Options
+            );
         var ((place, reply), end) = await AskAtAsync(
             path.Parent,
             parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, request.Overwrite, plan)

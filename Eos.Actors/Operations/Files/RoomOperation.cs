@@ -24,19 +24,16 @@ internal sealed class RoomOperation(AskRoom request, VirtualIdentity who, Operat
             return Refuse(bad, path);
 
         var unlimited = new Room(Op, null, null);
-        if (Who.Uid == 0 || directory.DeepestQuotaNode is not { } node)
+        if (Who.Uid == 0 || Quota.FindNode(directory, choice.Space) is not { } node)
             return unlimited;
-        if (
-            !Facts.View().Configuration.IsOn(choice.Space, "quota")
-            || await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp())) is not QuotaProtocol.QuotaRead read
-        )
+        if (await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp())) is not QuotaProtocol.QuotaRead read)
             return unlimited;
 
         var limits = QuotaRules
             .SubjectsOf(read.Book, OwnershipRules.OwnerOfNew(Caller, directory.Record))
             .ConvertAll(subject => (Limit: read.Book.Limits[subject], Used: read.Book.UsageOf(subject, read.Usage)));
         if (limits.Count == 0)
-            return new Room(Op, new Allowance(0, 0), new Allowance(0, 0));
+            return Quota.IsOn(choice.Space) ? new Room(Op, new Allowance(0, 0), new Allowance(0, 0)) : unlimited;
 
         var volume = Tightest(limits.Select(one => (one.Limit.Volume, one.Used.Physical + one.Used.BookedBytes)));
         var layout = choice.Layout;

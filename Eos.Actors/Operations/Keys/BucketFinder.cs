@@ -1,4 +1,6 @@
 using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -15,22 +17,52 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         if (missing is not null || buckets.Directory == directory.Parent)
             return missing is null;
 
-        var read = new DirectoryProtocol.ReadPage(buckets.Directory, Facts.NewOp(), "", EntryPages.MaxEntries);
-        while (await AskAsync(read) is DirectoryProtocol.Page { Entries.IsEmpty: false } page)
+        await foreach (var entry in ReadAsync(buckets.Directory))
         {
-            foreach (var link in page.Entries.OfType<FileEntry>().Where(entry => IsTrusted(entry.File)))
-            {
-                if ((await ResolveAsync(buckets.Path.Child(link.Name))).Value?.Directory == directory.Id)
-                    return true;
-            }
-
-            read = read with { Op = Facts.NewOp(), After = page.Entries[^1].Name };
+            if (
+                entry is FileEntry link
+                && IsTrusted(link.File)
+                && (await ResolveAsync(buckets.Path.Child(link.Name))).Value?.Directory == directory.Id
+            )
+                return true;
         }
-
         return false;
 
         bool IsTrusted(FileRecord link) =>
             link.IsLink
             && (link.Owner.Uid == directory.Owner.Uid || (link.Owner.Uid == 0 && link.Link.TrimEnd('/') == $"{path}"));
+    }
+
+    /// <summary>The buckets that would lose their names if a directory above them moved.</summary>
+    public async Task<List<KnownPlace>> FindBelowAsync(EosPath above)
+    {
+        var found = new List<KnownPlace>();
+        var (buckets, missing) = await ResolveAsync(EosPath.OfOwn(ObjectNames.BucketsOf(Facts.Settings.Instance)));
+        if (missing is not null)
+            return found;
+        var movesAll = Scopes.IsWithin($"{buckets.Path}", $"{above}");
+        await foreach (var entry in ReadAsync(buckets.Directory))
+        {
+            if (
+                (movesAll || entry is FileEntry { File.IsLink: true })
+                && await KnowAsync(buckets.Path.Child(entry.Name)) is ({ } bucket, null)
+                && (movesAll || Scopes.IsWithin($"{bucket.Path}", $"{above}"))
+            )
+                found.Add(bucket);
+        }
+        return found;
+    }
+
+    private async IAsyncEnumerable<DirectoryEntry> ReadAsync(DirectoryId directory)
+    {
+        var read = new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", EntryPages.MaxEntries);
+        while (await AskAsync(read) is DirectoryProtocol.Page page)
+        {
+            foreach (var entry in page.Entries)
+                yield return entry;
+            if (!page.More)
+                break;
+            read = read with { Op = Facts.NewOp(), After = page.Entries[^1].Name };
+        }
     }
 }

@@ -7,7 +7,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Runs a request with the permissions that a grant of S3 lends to its caller, or else with his own.</summary>
+/// <summary>Runs a request with the permissions that a grant or the policy of a bucket lends to its caller, or else
+/// with his own.
+/// A Deny of the policy refuses it.</summary>
 /// <param name="create">Makes the operation of the request for an identity.</param>
 internal sealed class GrantOperation(
     Head head,
@@ -24,28 +26,30 @@ internal sealed class GrantOperation(
 
     protected override async Task<IFinal> RunAsync()
     {
-        if (
-            await AskAsync(Lookup(query.At.BucketId, "")) is not DirectoryProtocol.Found { Self: var bucket }
-            || OwnerOf(bucket) is not { } owner
-        )
+        if (await AskAsync(Lookup(query.At.BucketId, "")) is not DirectoryProtocol.Found { Self: var bucket })
             return await RunAsAsync(Who);
-
-        var uid = Who.Uid == VirtualIdentity.NobodyId ? default(uint?) : Who.Uid;
-        if (query.Version is not { } version)
-            return await RunAsAsync(GrantRules.Allow(uid, query.Right, bucket) ? owner : Who);
-
+        var owner = OwnerOf(bucket);
+        var needsObject = Who.Uid != bucket.Owner.Uid || BucketPolicy.Of(bucket) is { ReadsTags: true };
         if (
-            await new FindKeyOperation(new FindKey(_head, query.At, version), owner, Facts).RunAsync(Context)
-            is not KeyFound found
+            owner is null
+            || !needsObject
+            || query.Version is not { } version
+            || await new FindKeyOperation(new FindKey(_head, query.At, version), owner, Facts).RunAsync(Context)
+                is not KeyFound found
         )
-            return await RunAsAsync(Who);
+        {
+            var effect = Evaluate(bucket, query.Policy);
+            var isLent =
+                query.Version is null && (effect == PolicyEffect.Allow || IsGranted(query.Right, bucket, null));
+            return effect == PolicyEffect.Deny ? Denied() : await RunAsAsync(isLent ? Borrow(owner) : Who);
+        }
 
-        // Whoever may list the bucket may learn that a key has no object.
         var file = found.File?.IsDeleteMarker() == true ? null : found.File;
-        if (!GrantRules.Allow(uid, file is null ? S3Right.READ : query.Right, bucket, file))
-            return await RunAsAsync(Who);
-
-        var answer = await RunAsAsync(owner);
+        if (Decide(bucket, owner, file) is not { } identity)
+            return Denied();
+        var answer = await RunAsAsync(identity);
+        if (ReferenceEquals(identity, Who))
+            return answer;
         var isOther = answer switch
         {
             KeyFound { File: { } now } => now.Open != found.File?.Open,
@@ -55,19 +59,63 @@ internal sealed class GrantOperation(
         return isOther ? Refuse(Errno.Stale, $"'{query.At.Key}' has changed meanwhile") : answer;
     }
 
+    /// <summary>As whom a request about an object runs. Null: the policy denies it.</summary>
+    /// <param name="file">Null: the key has none. Whoever may list the bucket may learn that.</param>
+    private VirtualIdentity? Decide(DirectoryRecord bucket, VirtualIdentity owner, FileRecord? file)
+    {
+        var tags = ObjectAttributes
+            .ParseTags(file?.Attributes.GetValueOrDefault(ObjectAttributes.Tags) ?? "")
+            .Select(tag => KeyValuePair.Create(PolicyCondition.ExistingTag + tag.Key, tag.Value));
+        var request = query.Policy is { } asked ? asked with { Context = asked.Context.SetItems(tags) } : null;
+        var effect = Evaluate(bucket, request);
+        if (effect == PolicyEffect.Deny)
+            return null;
+        if (file is not null && IsGranted(query.Right, bucket, file))
+            return Who.Uid == owner.Uid ? Who : owner;
+        var listing = request is null
+            ? null
+            : new PolicyRequest(["ListBucket"], null, request.Context.SetItem("s3:prefix", query.At.Key));
+        var mayList =
+            file is null && (IsGranted(S3Right.READ, bucket, null) || Evaluate(bucket, listing) == PolicyEffect.Allow);
+        return effect == PolicyEffect.Allow || mayList ? Borrow(owner) : Who;
+    }
+
+    private bool IsGranted(S3Right right, DirectoryRecord bucket, FileRecord? file) =>
+        !query.IsPolicyOnly && GrantRules.Allow(BucketDenials.CallerOf(Who).Uid, right, bucket, file);
+
+    /// <summary>No policy holds for root, and an owner can always repair his own.</summary>
+    private PolicyEffect Evaluate(DirectoryRecord bucket, PolicyRequest? request) =>
+        request is null
+        || Who.IsRoot
+        || (Who.Uid == bucket.Owner.Uid && request.Actions[0].EndsWith("BucketPolicy", StringComparison.Ordinal))
+            ? PolicyEffect.None
+            : BucketPolicy.Of(bucket)?.Evaluate(BucketDenials.CallerOf(Who), request) ?? PolicyEffect.None;
+
+    private VirtualIdentity Borrow(VirtualIdentity? owner) =>
+        owner is null || owner.Uid == Who.Uid || Who.IsRoot
+            ? Who
+            : owner with
+            {
+                Caller = owner.Caller with { IsLent = true },
+            };
+
+    private Refused Denied() => Refuse(Errno.AccessDenied, BucketDenials.Text);
+
     private Task<IFinal> RunAsAsync(VirtualIdentity identity) => (_inner = create(identity)).RunAsync(Context);
 
-    /// <summary>Null: he is banned, and has nothing to lend.</summary>
+    /// <summary>Null: he is banned or disabled, and has nothing to lend.</summary>
     private VirtualIdentity? OwnerOf(DirectoryRecord bucket)
     {
         var (users, (uid, gid)) = (Facts.Users(), bucket.Owner);
         var credentials = new Credentials(Proof.AccessKey, uid, gid, users.User(uid), Who.Host, Who.App);
         var owner = Mapping.Map(credentials, Facts.Vid, users, Facts.OpenToken).Who;
         var verdict = AccessJudge.Judge(Facts.Access, new(owner, "", false, 0, 0, default, users, 0));
-        return verdict is AccessVerdict.No or AccessVerdict.Stall { Why: not Errno.None }
+        return
+            verdict is AccessVerdict.No or AccessVerdict.Stall { Why: not Errno.None } || users.Accounts.IsDisabled(uid)
             ? null
             : owner with
             {
+                Lineage = Who.Lineage,
                 Principal = Who,
                 IsByGrant = true,
             };

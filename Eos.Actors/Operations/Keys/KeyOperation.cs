@@ -222,3 +222,13 @@ internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity wh
         return await MakeFoldersAsync() ?? new KeyFound(Op, $"{Folder}", null);
     }
 }
+
+internal sealed class CheckOwnerOperation(CheckOwner request, VirtualIdentity who, OperationFacts facts)
+    : KeyOperation(request, who, facts)
+{
+    protected override async Task<IFinal> RunInBucketAsync() =>
+        await AskAsync(Lookup(request.At.BucketId, "")) is DirectoryProtocol.Found found
+        && KeyRules.Owns(Caller, found.Self.Owner)
+            ? new Done(Op)
+            : Refuse(Errno.AccessDenied, "only its owner may do this with a bucket");
+}

@@ -16,17 +16,27 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
 {
     private TokenScope? _scope = who.Caller.Token is { } token ? new TokenScope(token.Paths, token.Tree) : null;
 
+    /// <summary>What bucket policies deny, on the paths that were walked.</summary>
+    internal BucketDenials Denials { get; init; } = new(who, SystemClock.Instance);
+
     /// <summary>Nothing is closed to this caller.</summary>
-    public bool AreNone => _scope is null && who.Scopes is null && who.Uid != VirtualIdentity.NobodyId;
+    public bool AreNone =>
+        _scope is null && who.Scopes is null && who.Uid != VirtualIdentity.NobodyId && Denials.IsEmpty;
 
     /// <summary>To see what has a name.</summary>
     public Refusal? Look(EosPath path) => Check(path, (scope, text) => scope.Has(text));
 
     /// <summary>To list a directory, or to change what it is.</summary>
-    public Refusal? Open(EosPath directory) => Check(directory, (scope, text) => scope.HasDirectory(text));
+    public Refusal? Open(EosPath directory) =>
+        Check(directory, (scope, text) => scope.HasDirectory(text)) ?? Denials.Listing(directory);
 
     /// <summary>To make, change or take away a file or link of this name.</summary>
-    public Refusal? ChangeFile(EosPath path) => Check(path, (scope, text) => scope.HasFile(text), isFile: true);
+    public Refusal? ChangeFile(EosPath path) => CheckFile(path) ?? Denials.Object(path, "PutObject");
+
+    internal Refusal? RemoveFile(EosPath path) => CheckFile(path) ?? Denials.Object(path, "DeleteObject");
+
+    /// <summary>To rename a file, or to give it a second name.</summary>
+    internal Refusal? TakeFile(EosPath path) => CheckFile(path) ?? Denials.Object(path, "GetObject", "DeleteObject");
 
     /// <summary>To make or take away a directory of this name.</summary>
     public Refusal? ChangeDirectory(EosPath path) =>
@@ -34,7 +44,8 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
 
     /// <summary>To move or remove a directory with all below it as one thing.</summary>
     public Refusal? TakeTree(EosPath path) =>
-        Check(path, (scope, _) => scope.Tree && scope.HasNamesIn(path.Parent.ToString()));
+        Check(path, (scope, _) => scope.Tree && scope.HasNamesIn(path.Parent.ToString()))
+        ?? Denials.Tree(path, "GetObject", "PutObject", "DeleteObject");
 
     /// <summary>To say something to a directory. What is not listed here needs the whole directory.</summary>
     public Refusal? Tell(EosPath directory, IForDirectory message) =>
@@ -44,6 +55,7 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
             DirectoryProtocol.Lookup { Name.Length: 0 } => Look(directory),
             DirectoryProtocol.Lookup x => Look(directory.Child(x.Name)),
             DirectoryProtocol.MakeChild x => ChangeDirectory(directory.Child(x.Name)),
+            DirectoryProtocol.RemoveFile x => RemoveFile(directory.Child(x.Name)),
             DirectoryProtocol.IFileCommand x => ChangeFile(directory.Child(x.Name)),
             _ => Open(directory),
         };
@@ -72,6 +84,8 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
             ? new Refusal(Errno.AccessDenied, $"{to}: the token allows more there than at {from}")
             : null;
     }
+
+    private Refusal? CheckFile(EosPath path) => Check(path, (scope, text) => scope.HasFile(text), isFile: true);
 
     private Refusal? Check(EosPath path, Func<TokenScope, string, bool> isCovered, bool isFile = false)
     {

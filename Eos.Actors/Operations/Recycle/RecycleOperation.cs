@@ -58,7 +58,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         if (AccessRules.Check(Caller, above, Intent.Delete, entry) is { } denied)
             return denied.At(real);
         if (entry is not ChildEntry tree)
-            return Limits.ChangeFile(real);
+            return Limits.RemoveFile(real);
         if ((Limits.TakeTree(real) ?? await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true)) is { } why)
             return why;
         return

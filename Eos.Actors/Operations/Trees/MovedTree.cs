@@ -11,18 +11,24 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
     /// <summary>
-    /// A locked version keeps its key, so no directory of its bucket above it moves. Null: it may move.
+    /// A locked version keeps its key, so no directory above it moves. Null: it may move.
     /// </summary>
     public async Task<Refusal?> CheckObjectLockAsync(EosPath path)
     {
         var (top, end) = await KnowAsync(path);
-        if (end is not null || top.Bucket?.Attributes.ContainsKey(ObjectAttributes.ObjectLock) != true)
+        if (end is not null)
             return null;
-
         var visitor = new Visitor(file => RetentionRules.Validate(Caller, Intent.RenameOut, file), _ => false);
-        await WalkAsync(path, top.Directory, visitor);
+        foreach (var locked in HasObjectLock(top.Bucket) ? [top] : await FindLockedBucketsAsync(top.Path))
+            await WalkAsync(locked.Path, locked.Directory, visitor);
         return visitor.Error?.At(path);
     }
+
+    private static bool HasObjectLock(DirectoryRecord? bucket) =>
+        bucket?.Attributes.ContainsKey(ObjectAttributes.ObjectLock) == true;
+
+    private async Task<List<KnownPlace>> FindLockedBucketsAsync(EosPath above) =>
+        (await new BucketFinder(Facts, Context).FindBelowAsync(above)).FindAll(bucket => HasObjectLock(bucket.Record));
 
     /// <summary>A tree that has left the reach of an LRU rule loses the copies of it that it has inherited.</summary>
     public async Task DropLruRulesAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
@@ -46,6 +52,29 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
                 OnlyNew: false
             )
         );
+    }
+
+    /// <summary>Gives POSIX permissions to all directories of a tree, also to those that are made meanwhile.</summary>
+    /// <returns>Why a directory has none. Null: all have.</returns>
+    public async Task<Refusal?> MakePosixAsync(EosPath path, DirectoryId top)
+    {
+        while (true)
+        {
+            var visitor = new Visitor(_ => null, directory => !directory.IsPosix());
+            await WalkAsync(path, top, visitor);
+            if (visitor.Directories.Count == 0)
+                return visitor.Error;
+            var set = NoOptions.Add(PosixRules.Key, PosixRules.Posix);
+            await ChangeEachAsync(visitor.Directories, (seed, call) =>
+                new DirectoryProtocol.Begin(seed.Id, call, seed)
+            );
+            var replies = await ChangeEachAsync(visitor.Directories, (directory, call) =>
+                new DirectoryProtocol.SetAttributes(directory.Id, call, "", set, [], OnlyNew: false)
+            );
+            visitor.Directories.ForEach(directory => Facts.Cache.Forget(directory.Id));
+            if (replies.Select(reply => WhyLeft(reply, $"{path}")).FirstOrDefault(why => why is not null) is { } error)
+                return error;
+        }
     }
 
     private Task WalkAsync(EosPath path, DirectoryId top, Visitor visitor) =>

@@ -118,7 +118,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     /// </summary>
     private async Task<Refused?> CheckRightsAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry child)
     {
-        if ((Limits.ChangeDirectory(real) ?? Limits.Open(real)) is { } limit)
+        if (
+            (Limits.ChangeDirectory(real) ?? Limits.Open(real) ?? Limits.Denials.Tree(real, "DeleteObject")) is
+            { } limit
+        )
             return Refuse(limit);
         if (AccessRules.Check(Caller, above, Intent.Delete, child) is not { } denied)
             return null;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Client;
 using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
@@ -39,13 +40,16 @@ internal static class ConsoleCommand
         var chosen = given is null ? null : PageAt(given);
         var records = (await client.AdministerAsync("console", "link", [], cancel: cancel)).Records;
         var page = chosen
-            ?? records
-                .OrderBy(node => node.ValueOf("state") != "up")
-                .Select(node => node.ValueOf("console"))
-                .FirstOrDefault(url => url.Length > 0)
+            ?? FindConsole(records)?.ValueOf("console")
             ?? throw new EosException(Errno.NoEntry, "no node says where its console is: name one with --url");
         return $"{page}#login={records[0].ValueOf("code")}";
     }
+
+    /// <summary>The record of a node with a console, and of a running one if there is any.</summary>
+    public static AdminRecord? FindConsole(IEnumerable<AdminRecord> records) =>
+        records
+            .OrderBy(node => node.ValueOf("state") != "up")
+            .FirstOrDefault(node => node.ValueOf("console").Length > 0);
 
     private static string PageAt(string given) =>
         Uri.TryCreate(given, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"

@@ -32,17 +32,29 @@ internal static class S3Command
         {
             Description = "The secret access key, to import a key from another server.",
         };
+        var bucket = new Option<string>("--bucket") { Description = "Limit the key to this bucket." };
+        var prefix = new Option<string>("--prefix") { Description = "Limit the key to this prefix in the bucket." };
+        var readOnly = new Option<bool>("--read-only") { Description = "Allow no changes with the key." };
+        var expires = new Option<string>("--expires") { Description = Expiry.Description };
         var command = new Command("add", "Create an access key and print it as environment variables for AWS clients.")
         {
             user,
             group,
             id,
             secret,
+            bucket,
+            prefix,
+            readOnly,
+            expires,
         };
         return Verb(session, command, parsed =>
             [
                 ("user", parsed.GetValue(user)),
                 ("group", parsed.GetValue(group)),
+                ("bucket", parsed.GetValue(bucket)),
+                ("prefix", parsed.GetValue(prefix)),
+                ("read-only", parsed.GetValue(readOnly) ? "" : null),
+                ("expires", Expiry.TimestampOf(parsed.GetValue(expires), session.Clock)),
                 ("id", parsed.GetValue(id) ?? "EOS" + RandomNumberGenerator.GetString(Capitals, 17)),
                 ("secret", parsed.GetValue(secret) ?? RandomNumberGenerator.GetString(Letters, 40)),
             ]

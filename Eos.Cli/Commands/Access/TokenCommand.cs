@@ -12,7 +12,7 @@ internal static class TokenCommand
             "The file, or directory with a trailing slash, that the token grants access "
                 + "to. Separate multiple paths with `://:`."
         );
-        var expires = Text("--expires", "The expiration time as a Unix timestamp in seconds.");
+        var expires = Text("--expires", Expiry.Description);
         var permission = Text("--permission", "The permissions to grant, as ACL flags (default: rx).");
         var owner = Text("--owner", "The user that the bearer acts as (root only).");
         var group = Text("--group", "The group that the bearer acts as (root only).");
@@ -37,9 +37,11 @@ internal static class TokenCommand
             async (parsed, cancel) =>
             {
                 var options = new Dictionary<string, string>();
-                foreach (var option in new[] { path, expires, permission, owner, group, token })
+                foreach (var option in new[] { path, permission, owner, group, token })
                     if (parsed.GetValue(option) is { } value)
                         options[option.Name.TrimStart('-')] = value;
+                if (Expiry.TimestampOf(parsed.GetValue(expires), session.Clock) is { } timestamp)
+                    options["expires"] = timestamp;
                 if (parsed.GetValue(tree))
                     options["tree"] = "";
                 if (parsed.GetValue(origins) is { Length: > 0 } given)

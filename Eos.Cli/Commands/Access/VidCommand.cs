@@ -60,6 +60,7 @@ internal static class VidCommand
                 "Limit the directory depth that unauthenticated clients can access.",
                 "LEVEL: unauthenticated clients have no access at this depth or deeper."
             ),
+            VerbWithArguments(session, "anonymous", "Serve or refuse callers that have no credentials.", "on|off"),
             VerbWithArguments(
                 session,
                 "tokensudo",

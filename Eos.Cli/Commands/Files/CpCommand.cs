@@ -93,8 +93,6 @@ internal static class CpCommand
                 var quiet = parsed.GetValue(silent) || session.Options.Silent;
                 if (parsed.GetValue(jobs) is < 1 or > 256)
                     throw new EosException(Errno.Invalid, "--jobs must be 1 to 256");
-                if (parsed.GetValue(parents))
-                    await MakeParentAsync(session, target, cancel);
 
                 if (parsed.GetValue(streams) is < 1 or > 64)
                     throw new EosException(Errno.Invalid, "--streams must be 1 to 64");
@@ -104,6 +102,8 @@ internal static class CpCommand
                     throw new EosException(Errno.Invalid, "-a changes what is there and -k does not");
 
                 sources = await Sources.ExpandAsync(session.Client, sources, cancel);
+                if (parsed.GetValue(parents))
+                    await MakeParentAsync(session, target, target.InTheLarge || sources.Count > 1, cancel);
                 var looking = new TreeProgress(session, "found");
                 var heard = quiet || parsed.GetValue(noProgress) ? (Action<TreePart>?)null : looking.Take;
                 var plan = await new CopyPlanner(
@@ -158,20 +158,21 @@ internal static class CpCommand
             Form.Json => Pairs.Envelope([record], tally.Errno),
             Form.Monitoring => record.Line(),
             _ => $"[eos-cp] copied {tally.Copied}/{tally.Files} files and {HumanSize.Format(tally.Bytes)} "
-                + $"in {seconds.ToString("0.00", CultureInfo.InvariantCulture)} seconds with {HumanSize.Rate(tally.Bytes, elapsed)}",
+                + $"in {seconds.ToString("0.00", CultureInfo.InvariantCulture)} seconds "
+                + $"with {HumanSize.Rate(tally.Bytes, elapsed)}",
         };
     }
 
-    private static async Task MakeParentAsync(Session session, Place target, CancellationToken cancel)
+    private static async Task MakeParentAsync(Session session, Place target, bool isDirectory, CancellationToken cancel)
     {
         if (target.Kind == PlaceKind.Remote)
             await session.Client.MakeDirectoryAsync(
-                target.InTheLarge ? target.Path : RemotePath.Parent(target.Path),
+                isDirectory ? target.Path : RemotePath.Parent(target.Path),
                 parents: true,
                 cancel: cancel
             );
-        else if (target.Kind == PlaceKind.Local && Path.GetDirectoryName(Path.GetFullPath(target.Path)) is { } folder)
-            StableStorage.CreateFolder(folder);
+        else if (target.Kind == PlaceKind.Local)
+            StableStorage.CreateFolder(Path.GetFullPath(isDirectory ? target.Path : Path.Combine(target.Path, "..")));
     }
 
     private static Option<bool> Flag(string description, string name, params string[] aliases) =>

@@ -71,6 +71,10 @@ internal static class FileCommand
                 if (chosen.Count > 0)
                     foreach (var line in chosen)
                         session.Out.WriteLine(line);
+                else if (form == Form.Json && found is DirectoryInformation directory)
+                    session.Out.WriteLine(
+                        FileInfoJson.Write(directory, await ChildrenAsync(session, directory, cancel))
+                    );
                 else
                 {
                     var seen = parsed.GetValue(fullPath) ? await AskServersAsync(session, found, cancel) : null;
@@ -80,6 +84,22 @@ internal static class FileCommand
             }
         );
         return command;
+    }
+
+    private static async Task<List<Entry>?> ChildrenAsync(
+        Session session,
+        DirectoryInformation directory,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return await session.Client.ListAsync(directory.Path, true, cancel).ToListAsync(cancel);
+        }
+        catch (EosException refusal) when (refusal.Why is Errno.AccessDenied or Errno.NotPermitted)
+        {
+            return null;
+        }
     }
 
     /// <summary>Only its server knows whether a small replica lies in a pack.</summary>
@@ -130,12 +150,9 @@ internal static class FileCommand
                 break;
             case DirectoryInformation directory:
                 output.Write(
-                    form switch
-                    {
-                        Form.Json => FileInfoJson.Write(directory) + "\n",
-                        Form.Monitoring => DirectoryInfoText.Monitoring(directory) + "\n",
-                        _ => DirectoryInfoText.Human(directory, TimeZoneInfo.Local),
-                    }
+                    form == Form.Monitoring
+                        ? DirectoryInfoText.Monitoring(directory) + "\n"
+                        : DirectoryInfoText.Human(directory, TimeZoneInfo.Local)
                 );
                 break;
             default:

@@ -27,8 +27,8 @@ internal static class LsCommand
         var reverse = Flag("-r", ArgumentTexts.NoEffect);
         var byTime = Flag("-t", ArgumentTexts.NoEffect);
         var literal = new Option<bool>("-N", "--no-globbing") { Description = "Do not treat * ? [ ] as wildcards." };
-        var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("ls", "List a directory.")
+        var path = new Argument<string[]>("path") { Arity = ArgumentArity.ZeroOrMore };
+        var command = new Command("ls", "List directories.")
         {
             longForm,
             copies,
@@ -62,33 +62,60 @@ internal static class LsCommand
                 {
                     Copies = parsed.GetValue(copies),
                 };
-                var typed = parsed.GetValue(path) ?? ".";
-                if (parsed.GetValue(recursive) && !parsed.GetValue(directory))
+                var paths = parsed.GetValue(path) is { Length: > 0 } given ? given : ["."];
+                if (paths is [var only])
+                    return await ListAsync(only);
+
+                var code = 0;
+                foreach (var typed in paths)
                 {
-                    return await new TreeListing(session, style.IsDetailed, parsed.GetValue(all)).RunAsync(
-                        session.Path(typed),
-                        typed,
-                        async (name, entries) =>
-                        {
-                            if (form == Form.Human && !parsed.GetValue(silent))
-                                session.Out.WriteLine(name);
-                            await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
-                        },
-                        cancel
-                    );
+                    try
+                    {
+                        if (
+                            form == Form.Human
+                            && !parsed.GetValue(silent)
+                            && !parsed.GetValue(directory)
+                            && !parsed.GetValue(recursive)
+                        )
+                            session.Out.WriteLine($"{PlainText.Name(typed)}:");
+                        code = Math.Max(code, await ListAsync(typed));
+                    }
+                    catch (EosException failure) when (failure.Why != Errno.NoNetwork)
+                    {
+                        code = Failure.Report(session.Terminal, form, failure);
+                    }
                 }
-                var entries = parsed.GetValue(directory)
-                    ? Itself(session, session.Path(typed), cancel)
-                    : Entries(
-                        session,
-                        session.Path(typed),
-                        style.IsDetailed,
-                        parsed.GetValue(all),
-                        !parsed.GetValue(literal),
-                        cancel
-                    );
-                await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
-                return 0;
+                return code;
+
+                async Task<int> ListAsync(string typed)
+                {
+                    if (parsed.GetValue(recursive) && !parsed.GetValue(directory))
+                    {
+                        return await new TreeListing(session, style.IsDetailed, parsed.GetValue(all)).RunAsync(
+                            session.Path(typed),
+                            typed,
+                            async (name, entries) =>
+                            {
+                                if (form == Form.Human && !parsed.GetValue(silent))
+                                    session.Out.WriteLine(name);
+                                await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
+                            },
+                            cancel
+                        );
+                    }
+                    var entries = parsed.GetValue(directory)
+                        ? Itself(session, session.Path(typed), cancel)
+                        : Entries(
+                            session,
+                            session.Path(typed),
+                            style.IsDetailed,
+                            parsed.GetValue(all),
+                            !parsed.GetValue(literal),
+                            cancel
+                        );
+                    await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
+                    return 0;
+                }
             }
         );
         return command;

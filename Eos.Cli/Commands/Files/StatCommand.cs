@@ -54,7 +54,24 @@ internal static class StatCommand
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry)
         {
-            throw new EosException(Errno.Fault, $"failed to stat {path}");
+            return await FindLinkAsync(session, path, cancel)
+                ?? throw new EosException(Errno.Fault, $"failed to stat {path}");
+        }
+    }
+
+    /// <summary>A symbolic link whose target is missing; null: there is none.</summary>
+    private static async Task<Entry?> FindLinkAsync(Session session, string path, CancellationToken cancel)
+    {
+        try
+        {
+            if (await session.Client.InfoAsync(path, cancel) is not FileInformation { File.IsLink: true })
+                return null;
+            var entries = session.Client.ListAsync(RemotePath.Parent(path), true, cancel);
+            return await entries.FirstOrDefaultAsync(entry => entry.Name == RemotePath.Name(path), cancel);
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            return null;
         }
     }
 }

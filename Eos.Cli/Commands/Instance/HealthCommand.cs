@@ -22,9 +22,9 @@ internal static class HealthCommand
         {
             Files(session),
         };
-        Reports.Fill(session, command, "health", "", [], [Accepted()], HasOnlyTransientProblems);
+        Reports.Fill(session, command, "health", "", [], [WithGroups()], HasOnlyTransientProblems);
         foreach (var (section, about) in Sections)
-            command.Add(Reports.Verb(session, "health", section, about, flags: [Accepted()]));
+            command.Add(Reports.Verb(session, "health", section, about, flags: [WithGroups()]));
         return command;
     }
 
@@ -44,11 +44,13 @@ internal static class HealthCommand
             _ => null
         );
 
-    /// <summary>The first record is the summary, and each other one a problem.</summary>
+    /// <summary>The first record is the summary, and each other one a problem or a group.</summary>
     private static bool HasOnlyTransientProblems(Report report) =>
-        report.Records.Length > 1 && report.Records.Skip(1).All(problem => problem.ValueOf("transient") == "1");
+        report.Records.Skip(1).Where(record => record.ValueOf("contention").Length == 0).ToList() is [_, ..] problems
+        && problems.TrueForAll(problem => problem.ValueOf("transient") == "1");
 
-    private static Option<bool> Accepted() => new("-a") { Description = "Accepted for compatibility with CERN EOS." };
+    private static Option<bool> WithGroups() =>
+        new("-a") { Description = "With -m or -j, also print a record for each scheduling group." };
 
     private static Command Files(Session session)
     {

@@ -84,13 +84,18 @@ internal static class IoCommand
                     Flag("--nodes", "Show nodes."),
                     Flag("--fs", "Show filesystems."),
                     Flag("--all", "Show all categories."),
+                    Flag("--sys", "Also show the state and settings of traffic shaping."),
                     Flag("-n", "Show numeric ids instead of names."),
                     Value("--window", "The time window in seconds (default: 60, maximum: 300)."),
                 ]
             ),
             new Command("policy", "Manage instance-wide bandwidth limits and reservations.")
             {
-                Verb("policy ls", "List the policies.", Kinds()),
+                Verb(
+                    "policy ls",
+                    "List the policies.",
+                    [.. Kinds(), Flag("--controller", "Also show the limits that reservations currently cause.")]
+                ),
                 Verb(
                     "policy set",
                     "Create or modify a policy. Rates are in bytes per second, such as 10M; "

@@ -1,23 +1,44 @@
 using System.CommandLine;
 using System.Reflection;
+using Eos.Client;
+using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
 /// <summary>`version [-f]`: of the instance and of this client.</summary>
 internal static class VersionCommand
 {
+    /// <summary>The hidden option that <c>eos --version</c> stands for.</summary>
+    public const string InstanceIsOptional = "--optional-instance";
+
+    private static readonly TimeSpan OptionalWait = TimeSpan.FromSeconds(3);
+
     public static Command Build(Session session)
     {
+        var optional = new Option<bool>(InstanceIsOptional) { Hidden = true };
         var features = new Option<bool>("-f", "--features") { Description = "Also list the server's libraries." };
-        var command = new Command("version", "Print the versions of the instance and of this client.") { features };
+        var command = new Command("version", "Print the versions of the instance and of this client.")
+        {
+            features,
+            optional,
+        };
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
+                var (ownVersion, ownRelease) = Split(Own);
+                var ownLine = $"EOS_CLIENT_VERSION={ownVersion} EOS_CLIENT_RELEASE={ownRelease}";
+                if (parsed.GetValue(optional) && !await AnswersAsync(session, cancel))
+                {
+                    var own = new Pairs().Add("eos.client.version", ownVersion).Add("eos.client.release", ownRelease);
+                    if (!Printing.Rows(session, form, [own]))
+                        session.Out.WriteLine(ownLine);
+                    return 0;
+                }
+
                 var server = await session.Client.VersionAsync(cancel);
                 var (version, release) = Split(server.ServerVersion);
-                var (ownVersion, ownRelease) = Split(Own);
                 var record = new Pairs()
                     .Add("eos.instance.name", server.Instance)
                     .Add("eos.instance.version", version)
@@ -29,13 +50,26 @@ internal static class VersionCommand
                 session.Out.WriteLine($"EOS_INSTANCE={server.Instance}");
                 session.Out.WriteLine($"EOS_SERVER_VERSION={version} EOS_SERVER_RELEASE={release}");
                 if (!session.Terminal.IsForProgram)
-                    session.Out.WriteLine($"EOS_CLIENT_VERSION={ownVersion} EOS_CLIENT_RELEASE={ownRelease}");
+                    session.Out.WriteLine(ownLine);
                 if (parsed.GetValue(features))
                     session.Out.WriteLine($"xrootd.version=none\neos.engine={server.Engine}");
                 return 0;
             }
         );
         return command;
+    }
+
+    private static async Task<bool> AnswersAsync(Session session, CancellationToken cancel)
+    {
+        try
+        {
+            await session.Client.VersionAsync(cancel).WaitAsync(OptionalWait, cancel);
+            return true;
+        }
+        catch (Exception e) when (e is EosException or TimeoutException)
+        {
+            return false;
+        }
     }
 
     private static string Own =>

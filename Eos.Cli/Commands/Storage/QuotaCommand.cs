@@ -36,7 +36,7 @@ internal static class QuotaCommand
                 "set",
                 "Set a volume (-v) or file count (-i) limit for a user (-u) or group (-g) on a "
                     + "directory (-p), which becomes a quota node.",
-                flags:
+                [LastPath()],
                 [
                     User(),
                     Group(),
@@ -48,6 +48,10 @@ internal static class QuotaCommand
                     ),
                     Value("-i", "The maximum number of files.", "number"),
                     Path(),
+                    Flag(
+                        "--enforce",
+                        "Enforce the limits of this quota node, even if the space does not enforce quota."
+                    ),
                 ]
             ),
             Reports.Verb(
@@ -56,7 +60,7 @@ internal static class QuotaCommand
                 "rm",
                 "Remove the volume limit (-v), the file count limit (-i) or both for a user "
                     + "(-u) or group (-g) on a quota node (-p).",
-                flags:
+                [LastPath()],
                 [
                     User(),
                     Group(),
@@ -127,14 +131,7 @@ internal static class QuotaCommand
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var options = flags
-                    .Where(f => parsed.GetResult(f) is { Implicit: false })
-                    .Select(f =>
-                        KeyValuePair.Create(
-                            f.Name.TrimStart('-'),
-                            parsed.GetResult(f)!.Tokens is [var value, ..] ? value.Value : ""
-                        )
-                    );
+                var options = Reports.OptionsOf(parsed, flags);
                 var report = await session.Client.AdministerAsync(
                     "quota",
                     verb,
@@ -154,7 +151,7 @@ internal static class QuotaCommand
 
     private static Command RemoveNode(Session session)
     {
-        var path = Path();
+        var (path, last) = (Path(), LastPath());
         var sure = new Option<bool>("--really-want")
         {
             Description = "Do not ask for confirmation. Required without a terminal.",
@@ -166,11 +163,12 @@ internal static class QuotaCommand
         {
             path,
             sure,
+            last,
         };
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var node = parsed.GetValue(path) ?? "";
+                var node = parsed.GetValue(path) ?? parsed.GetValue(last) ?? "";
                 if (!parsed.GetValue(sure))
                 {
                     var question = $"Do you really want to delete the quota node {node} ? Type yes => ";
@@ -239,13 +237,16 @@ internal static class QuotaCommand
             Size(row["maxbytes"]),
             Size(row["maxlogicalbytes"]),
             Size(row["maxfiles"]),
-            row["percentageusedbytes"],
+            row["maxbytes"] == "0" ? "-" : row["percentageusedbytes"],
             row["statusbytes"],
             row["statusfiles"],
         ];
 
     private static string Size(string number) =>
         HumanSize.Format((long)Math.Min(ulong.Parse(number, CultureInfo.InvariantCulture), long.MaxValue));
+
+    private static Argument<string?> LastPath() =>
+        new("path") { Arity = ArgumentArity.ZeroOrOne, Description = "Same as -p." };
 
     private static Option<string> Path() => Value("-p", "The quota node, or a path below it.", "path");
 

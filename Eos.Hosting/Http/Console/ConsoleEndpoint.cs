@@ -48,12 +48,14 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
         {
             if (path.StartsWith(Api, StringComparison.Ordinal))
                 await CallAsync(http, path[Api.Length..]);
+            else if (path is SingleSignOn.StartPath or SingleSignOn.CallbackPath)
+                await ConsoleLogins.SignOnAsync(http, path, parts);
             else
                 await ConsolePages.AnswerAsync(http, path[Path.Length..]);
         }
         catch (EosException refusal)
         {
-            var isOver = refusal.Message == ConsoleSession.Ended;
+            var isOver = ConsoleLogins.HasEnded(refusal);
             var status = isOver ? StatusCodes.Status401Unauthorized : HttpFailure.StatusOf(refusal.Why);
             await RefuseAsync(http, status, refusal.Why, refusal.Message);
         }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -11,16 +12,20 @@ internal static class ConsoleFiles
     /// <summary>The browser saves the file, and never shows it.</summary>
     public static Task DownloadAsync(ConsoleCall call)
     {
-        var response = call.Http.Response;
+        SendAsAttachment(call.Http.Response, call["path"].Split('/')[^1]);
+        return call.Parts.Contents.GetAsync(TransferOf(call), sendsType: false);
+    }
+
+    public static void SendAsAttachment(HttpResponse response, string name)
+    {
         var disposition = new ContentDispositionHeaderValue("attachment");
-        disposition.SetHttpFileName(call["path"].Split('/')[^1]);
+        disposition.SetHttpFileName(name);
         response.OnStarting(() =>
         {
             response.Headers.ContentDisposition = disposition.ToString();
             response.Headers.ContentSecurityPolicy = "default-src 'none'; sandbox";
             return Task.CompletedTask;
         });
-        return call.Parts.Contents.GetAsync(TransferOf(call), sendsType: false);
     }
 
     public static Task UploadAsync(ConsoleCall call) => call.Parts.Contents.PutAsync(TransferOf(call));

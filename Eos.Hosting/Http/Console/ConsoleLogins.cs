@@ -1,6 +1,6 @@
-using System.Net;
 using System.Security.Cryptography;
 using Eos.Api;
+using Eos.Gateway;
 using Eos.Host.Callers;
 using Eos.Identity;
 using Eos.Kernel;
@@ -41,10 +41,58 @@ internal static class ConsoleLogins
     public static async Task LogInAsync(ConsoleCall call)
     {
         RequireTls(call.Http, call.Parts.Settings.ConsoleNeedsTls);
-        var cookie = call["token"].Length > 0 ? await CheckTokenAsync(call) : await BeginSessionAsync(call);
+        var cookie =
+            call["token"].Length > 0 ? await CheckTokenAsync(call)
+            : call["password"].Length > 0 ? await CheckPasswordAsync(call)
+            : await BeginSessionAsync(call);
         call.Http.Response.Cookies.Append(Cookie, cookie, OptionsOf(call.Http));
         await call.TellAsync("success: logged in");
     }
+
+    public static Task ListMethodsAsync(ConsoleCall call) =>
+        call.ListAsync([new { Sso = call.Parts.Accounts.HasSingleSignOn }]);
+
+    /// <summary>The change ends all sessions of the user, so this browser gets a new one.</summary>
+    public static async Task ChangePasswordAsync(ConsoleCall call)
+    {
+        var (http, accounts) = (call.Http, call.Parts.Accounts);
+        RequireTls(http, call.Parts.Settings.ConsoleNeedsTls);
+        var status = await call.Client.AdministerAsync("console", "status", [], cancel: call.Cancel);
+        var user = await accounts.CheckPasswordAsync(http, status.Records[0]["user"]!, call["password"]);
+        user = await accounts.ChangePasswordAsync(http, user, call["replacement"]);
+        http.Response.Cookies.Append(Cookie, await accounts.BeginSessionAsync(http, user), OptionsOf(http));
+        await call.TellAsync("success: the password is changed, and your other logins have ended");
+    }
+
+    /// <summary>Both legs of a single sign-on. The browser ends at the first page, which shows an error.</summary>
+    public static async Task SignOnAsync(HttpContext http, string path, ConsoleParts parts)
+    {
+        try
+        {
+            RequireTls(http, parts.Settings.ConsoleNeedsTls);
+            if (path == SingleSignOn.StartPath)
+            {
+                // Another site could have a visitor bind his identity to the account of its own invitation.
+                var invitation = OtherSites.Sent(http.Request) ? "" : http.Request.Query["invitation"].ToString();
+                await parts.Accounts.Provider.StartAsync(http, invitation);
+                return;
+            }
+            var (identity, code) = await parts.Accounts.Provider.FinishAsync(http);
+            var user = await parts.Accounts.BindAsync(http, identity, code);
+            http.Response.Cookies.Append(Cookie, await parts.Accounts.BeginSessionAsync(http, user), OptionsOf(http));
+            http.Response.Redirect($"{ConsoleEndpoint.Path}/");
+        }
+        catch (EosException refusal)
+        {
+            http.Response.Redirect($"{ConsoleEndpoint.Path}/#error={Uri.EscapeDataString(refusal.Message)}");
+        }
+    }
+
+    /// <summary>Whether only a new login helps.</summary>
+    public static bool HasEnded(EosException refusal) =>
+        refusal.Message is ConsoleSession.Ended or ClaimRules.NeedsLogin
+        || refusal.Message == Lineage.Revoked.Text
+        || refusal.Message == Lineage.Disabled.Text;
 
     public static async Task LogOutAsync(ConsoleCall call)
     {
@@ -53,12 +101,22 @@ internal static class ConsoleLogins
             if (ConsoleSession.IsOne(call.Client.Claim.Login))
                 await call.Client.AdministerAsync("console", "logout", [], cancel: call.Cancel);
         }
-        catch (EosException over) when (over.Message == ConsoleSession.Ended)
+        catch (EosException over) when (HasEnded(over))
         {
             // only the cookie is left of it
         }
         call.Http.Response.Cookies.Delete(Cookie, OptionsOf(call.Http));
         await call.TellAsync("success: logged out");
+    }
+
+    private static async Task<string> CheckPasswordAsync(ConsoleCall call)
+    {
+        var accounts = call.Parts.Accounts;
+        var user =
+            call["invitation"].Length > 0
+                ? await accounts.AcceptAsync(call.Http, call["invitation"], call["password"])
+                : await accounts.CheckPasswordAsync(call.Http, call["user"], call["password"]);
+        return await accounts.BeginSessionAsync(call.Http, user);
     }
 
     private static async Task<string> CheckTokenAsync(ConsoleCall call)
@@ -104,9 +162,7 @@ internal static class ConsoleLogins
 
     private static void RequireTls(HttpContext http, bool needsTls)
     {
-        var browser = http.Connection.RemoteIpAddress!;
-        var isLocal = IPAddress.IsLoopback(browser) || browser.Equals(http.Connection.LocalIpAddress);
-        if (needsTls && !http.Request.IsHttps && !isLocal)
+        if (needsTls && !HttpCaller.IsPrivate(http))
             throw new EosException(
                 Errno.AccessDenied,
                 "from another machine, logins count by TLS only: use https, a tunnel of ssh, or set "

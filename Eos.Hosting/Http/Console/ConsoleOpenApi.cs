@@ -83,7 +83,7 @@ internal static class ConsoleOpenApi
         route switch
         {
             { Method: ConsoleRoutes.Put } => new JsonObject { ["description"] = "The file is stored." },
-            { Name: ConsoleRoutes.Contents } => Bytes(),
+            { Name: ConsoleRoutes.Contents or ConsoleRoutes.Archive } => Bytes(),
             { Method: ConsoleRoutes.Get } => Body("The requested records.", Json, Named("Records")),
             _ => Body("The output of the command.", Json, Named("Message")),
         };
@@ -114,6 +114,8 @@ internal static class ConsoleOpenApi
         var schema = new JsonObject { ["type"] = "string", ["title"] = meaning.Title };
         if (meaning.Description.Length > 0)
             schema["description"] = meaning.Description;
+        if (parameter.Name is "password" or "replacement")
+            schema["format"] = "password";
         if (meaning.Choices.Length > 0)
             schema["enum"] = new JsonArray([.. meaning.Choices]);
         return schema;

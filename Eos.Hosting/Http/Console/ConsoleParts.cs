@@ -13,11 +13,12 @@ internal sealed record ConsoleParts(
     CallerResolver Callers,
     HttpLogins Logins,
     ContentsRequests Contents,
-    CommandRunner Commands
+    CommandRunner Commands,
+    AccountLogins Accounts
 )
 {
     /// <summary>For what all running commands have printed.</summary>
     public ByteBudget Budget { get; } = new(64 << 20);
 
-    public OwnerNames Names { get; } = new();
+    public OwnerNames Names => Settings.Names;
 }

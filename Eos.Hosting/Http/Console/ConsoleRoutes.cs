@@ -9,7 +9,8 @@ internal static class ConsoleRoutes
         Post = "POST",
         Put = "PUT";
 
-    public const string Contents = "files/contents";
+    public const string Contents = "files/contents",
+        Archive = "files/archive";
 
     public static readonly ConsoleRoute[] All =
     [
@@ -20,15 +21,28 @@ internal static class ConsoleRoutes
         .. Metadata(),
         .. Files(),
         .. People(),
+        .. Accounts(),
+        .. Buckets(),
     ];
 
     private static ConsoleRoute[] Session() =>
         [
             new(Get, "session", "Get the current user and nodes", "whoami") { Answer = ConsoleLogins.DescribeAsync },
-            new(Post, "session/login", "Log in with a login code, a token, a certificate or Kerberos", "")
+            new(
+                Post,
+                "session/login",
+                "Log in with a password, an invitation, a code, a token, a certificate or Kerberos",
+                ""
+            )
             {
-                More = "{code?} {token?}",
+                More = "{code?} {token?} {user?} {password?} {invitation?}",
                 Answer = ConsoleLogins.LogInAsync,
+            },
+            new(Get, "session/methods", "List the ways to log in", "") { Answer = ConsoleLogins.ListMethodsAsync },
+            new(Post, "session/password", "Change your password", "")
+            {
+                More = "{password} {replacement}",
+                Answer = ConsoleLogins.ChangePasswordAsync,
             },
             new(Post, "session/logout", "Log out", "console logout") { Answer = ConsoleLogins.LogOutAsync },
             new(Post, "session/link", "Create a single-use login link", "console"),
@@ -124,6 +138,12 @@ internal static class ConsoleRoutes
                 Answer = ConsoleFiles.DescribeAsync,
             },
             new(Get, Contents, "Download a file", "cp", "{path} .") { Answer = ConsoleFiles.DownloadAsync },
+            new(Get, Archive, "Download a directory, or some of its entries, as a ZIP file", "cp", "{path} .")
+            {
+                Options = "-r",
+                More = "{names?}",
+                Answer = ConsoleArchives.DownloadAsync,
+            },
             new(Put, Contents, "Upload a file", "cp", "FILE {path}") { Answer = ConsoleFiles.UploadAsync },
             new(Post, "files/mkdir", "Create a directory", "mkdir", "{path}"),
             new(Post, "files/rename", "Rename", "mv", "{path} {to}")
@@ -172,6 +192,54 @@ internal static class ConsoleRoutes
             },
         ];
 
+    private static ConsoleRoute[] Accounts() =>
+        [
+            new(Get, "users", "List users", "user ls"),
+            new(Post, "users/add", "Add a user", "user add", "{name}")
+            {
+                Options = "--quota={quota?} --email={email?}",
+            },
+            new(Post, "users/invite", "Create a new invitation", "user invite", "{name}")
+            {
+                Warning = "Whoever has the link can choose a new password for this user.",
+            },
+            new(Post, "users/disable", "Disable the user", "user disable", "{name}")
+            {
+                Warning = "All logins, keys, passwords and tokens of the user stop working until you enable the user.",
+            },
+            new(Post, "users/enable", "Enable the user", "user enable", "{name}"),
+            new(Post, "users/remove", "Remove the user", "user rm", "{name}")
+            {
+                Warning = "All credentials of the user end. The home directory and its files stay.",
+            },
+            new(Get, "credentials", "List the credentials of a user", "user credentials", "{user?}"),
+            new(Post, "credentials/revoke", "Revoke the credential", "user revoke", "{user?}")
+            {
+                Options = "--id={credential}",
+                Warning = "It stops working, and so does everything that was created with it.",
+            },
+            new(Post, "credentials/revoke-all", "Revoke all credentials", "user revoke", "{user?}")
+            {
+                Options = "--all",
+                Warning = "The password ends too. The user needs a new invitation.",
+            },
+            new(Post, "credentials/password", "Create a WebDAV password", "password new", "{label}"),
+            new(Get, "teams", "List teams", "team ls"),
+            new(Post, "teams/add", "Add a team", "team add", "{name} {members?}") { Options = "--quota={quota?}" },
+            new(Post, "teams/join", "Add members", "team join", "{name} {members}"),
+            new(Post, "teams/leave", "Remove members", "team leave", "{name} {members}"),
+            new(Post, "teams/remove", "Remove the team", "team rm", "{name}")
+            {
+                Warning = "Its members lose access to its directory, which stays.",
+            },
+        ];
+
+    private static ConsoleRoute[] Buckets() =>
+        [
+            new(Get, "buckets", "List your S3 buckets", "") { Answer = ConsoleBuckets.ListAsync },
+            new(Post, "buckets/add", "Create a bucket", "") { More = "{name}", Answer = ConsoleBuckets.AddAsync },
+        ];
+
     private static ConsoleRoute[] People() =>
         [
             new(Get, "busiest", "List I/O rates for the last minute by user and application", "io shaping ls")
@@ -181,7 +249,7 @@ internal static class ConsoleRoutes
             new(Get, "quota", "List quota usage and limits", "quota ls"),
             new(Post, "quota/set", "Set a quota", "quota set")
             {
-                Options = "-p={path} -u={user?} -g={group?} -v={bytes?} -i={files?}",
+                Options = "-p={path} -u={user?} -g={group?} -v={bytes?} -i={files?} --enforce",
             },
             new(Post, "quota/remove", "Remove the quota", "quota rm")
             {
@@ -202,10 +270,17 @@ internal static class ConsoleRoutes
             new(Post, "bans/remove", "Remove the ban", "access unban", "{kind} {name}"),
             new(Post, "tokens/issue", "Issue a token", "token")
             {
-                Options = "--path={path} --permission={flags} --expires={expires} --tree",
+                Options = "--path={path} --permission={flags} --expires={expires} --owner={user?} --tree",
             },
             new(Get, "s3", "List S3 access keys", "s3 key ls"),
-            new(Post, "s3/add", "Create a key", "s3 key add") { Options = "--user={user?}" },
+            new(Post, "s3/add", "Create a key", "s3 key add")
+            {
+                Options = "--user={user?} --bucket={bucket?} --prefix={prefix?} --expires={until?}",
+            },
+            new(Post, "s3/add-read-only", "Create a read-only key", "s3 key add")
+            {
+                Options = "--read-only --user={user?} --bucket={bucket?} --prefix={prefix?} --expires={until?}",
+            },
             new(Post, "s3/show", "Show the secret", "s3 key show", "{id}"),
             new(Post, "s3/remove", "Remove the key", "s3 key rm", "{id}")
             {

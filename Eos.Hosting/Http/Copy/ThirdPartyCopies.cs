@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// <param name="dataPort">The number of this node's data port; 0: it has none.</param>
 internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IClock clock)
 {
-    private readonly SourceAuthorities _authorities = new(http.Tls?.Authorities ?? "");
+    private readonly SourceAuthorities _authorities = new(http.Tls?.TrustedForServers ?? "");
     private readonly List<uint> _running = [];
 
     public async Task RunAsync(NamespaceCall call)

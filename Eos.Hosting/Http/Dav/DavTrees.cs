@@ -248,12 +248,15 @@ internal static class DavTrees
             await BytePipe.StoreAsync(
                 call.Client,
                 to,
-                new PutOptions(source.Size, DavHeaders.Overwrites(call.Request)),
+                new PutOptions(source.Size, DavHeaders.Overwrites(call.Request))
+                {
+                    Query = NoOptions.Add(CopyOptions.Source, from),
+                },
                 (bytes, cancel) => call.Client.GetAsync(from, bytes.AsStream(leaveOpen: true), cancel: cancel),
                 call.Cancel
             );
         else if (target is null)
-            await call.Client.MakeDirectoryAsync(to, cancel: call.Cancel);
+            await call.Client.CopyDirectoryAsync(to, source.Attributes.Mode, source.Attributes.Owner.Gid, call.Cancel);
         await DeadProperties.CopyAsync(call, from, to);
         if (source.Kind != EntryKind.Directory)
             return;

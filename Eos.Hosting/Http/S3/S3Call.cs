@@ -3,6 +3,7 @@ using Eos.Api;
 using Eos.Client;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
+using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -22,6 +23,8 @@ internal sealed record S3Parts(
 {
     /// <summary>Gives this node's data server; null: it has none.</summary>
     public Func<LocalContents?> Local { get; init; } = () => null;
+
+    public OwnerNames Names { get; init; } = new();
 
     /// <summary>Root's, for what is read before the caller is known.</summary>
     public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
@@ -55,6 +58,8 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     public bool IsGuess { get; init; }
 
     public Owner Owner => Record.Owner;
+
+    public bool HasPolicy => this[BucketPolicy.Key] is not null;
 
     public BucketVersioning Versioning => ObjectAttributes.VersioningOf(Record);
 
@@ -122,8 +127,14 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public Bucket Bucket => Named ?? throw Bucket.Missing();
 
-    /// <summary>Acts for the caller, with the rights that every protocol gives him.</summary>
-    public EosClient Client => Parts.ClientFor(Http, Signer?.Key.User);
+    /// <summary>Acts for the caller, with the rights that every protocol and the bucket's policy give him.</summary>
+    public EosClient Client =>
+        Named is { HasPolicy: true } bucket
+            ? ClientFor(bucket, new GrantQuery(bucket.At(""), default, null) { IsPolicyOnly = true })
+            : Parts.ClientFor(Http, Signer?.Key.User);
+
+    /// <summary>What the request does.</summary>
+    public S3Action Action { get; private init; } = new("", null);
 
     /// <summary>Null: nobody.</summary>
     public uint? Uid => Signer?.Key.Uid;
@@ -136,6 +147,39 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public DateTimeOffset Now => Parts.Clock.Now.ToDateTimeOffset();
 
+    /// <summary>
+    /// Whether the bucket's policy allows the request. The gateway decides; this tells whose a new object will be.
+    /// </summary>
+    public bool IsAllowedByPolicy =>
+        BucketPolicy
+            .Of(Bucket.Record)
+            ?.Evaluate(
+                new(
+                    Uid,
+                    Users.User(UidOrNobody),
+                    Uid is { } uid ? Mapping.WithGroups(uid, Signer!.Key.User.Gid, Users).Groups : []
+                ),
+                Action.ToRequest(this)
+            ) == PolicyEffect.Allow;
+
+    /// <summary>This request, or a part of it, as an action that the caller's key covers.</summary>
+    public S3Call For(S3Action action) =>
+        Signer is null || action.IsWithin(Signer.Key.Scope, this)
+            ? this with
+            {
+                Action = action,
+            }
+            : throw S3Error.Denied($"the key is limited to: {Signer.Key.Scope}");
+
+    /// <summary>Refuses who neither owns the bucket, nor is allowed by its policy or by that grant.</summary>
+    public async Task RequireOwnerAsync(S3Right? right = null)
+    {
+        if (Owns(Bucket.Owner) && !Bucket.HasPolicy)
+            return;
+        var client = right is { } granted ? ClientFor(granted) : Client;
+        await client.AskAsync<Done>(head => new KeyProtocol.CheckOwner(head, Bucket.At("")), Cancel);
+    }
+
     public bool Owns(Owner owner) => Uid == 0 || Uid == owner.Uid;
 
     /// <summary>Whether the owner has granted that to the caller.</summary>
@@ -146,12 +190,18 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
     public EosClient ClientFor(S3Right right) => ClientFor(Bucket, new GrantQuery(Bucket.At(""), right, null));
 
     public EosClient ClientFor(Bucket bucket, GrantQuery grant) =>
-        Parts.ClientFor(Http, Signer?.Key.User, Owns(bucket.Owner) ? null : grant);
+        Parts.ClientFor(
+            Http,
+            Signer?.Key.User,
+            bucket.HasPolicy ? grant with { Policy = Action.ToRequest(this) }
+                : Owns(bucket.Owner) ? null
+                : grant
+        );
 
     /// <summary>Refuses a caller who can reach no key of the bucket to change it, before his body is read.</summary>
     public async Task RequireEntryAsync()
     {
-        if (Owns(Bucket.Owner) || IsGranted(Bucket, S3Right.WRITE))
+        if (Owns(Bucket.Owner) || Bucket.HasPolicy || IsGranted(Bucket, S3Right.WRITE))
             return;
         var path = $"{Bucket.Path}/";
         await Client.AskAsync<Status>(head => new MountProtocol.Look(head, path, MountProtocol.Rights.Enter), Cancel);

@@ -16,7 +16,6 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
 
     private readonly AccessKeys _keys = new(parts);
     private readonly KnownBuckets _buckets = new(parts);
-    private readonly OwnerNames _users = new();
 
     public async Task RunAsync(HttpContext http)
     {
@@ -79,12 +78,24 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         }
 
         var bucket = request.Bucket.Length == 0 ? null : await _buckets.FindAsync(request.Bucket, http.RequestAborted);
-        await ServeAsync(http, request, bucket);
+        if (bucket is null && IsHealthCheck(request))
+            await parts.Own.StatAsync("/eos", http.RequestAborted);
+        else
+            await ServeAsync(http, request, bucket);
     }
+
+    /// <summary>What `mc ready` and the probes of charts for MinIO ask. The answer is 200, or 503.</summary>
+    private static bool IsHealthCheck(S3Request request) =>
+        request
+            is {
+                Method: "GET" or "HEAD",
+                Bucket: "minio",
+                Key: "health/live" or "health/ready" or "health/cluster" or "health/cluster/read"
+            };
 
     private async Task ServeAsync(HttpContext http, S3Request request, Bucket? bucket)
     {
-        var call = new S3Call(http, request, parts, null, await _users.ReadAsync()) { Named = bucket };
+        var call = new S3Call(http, request, parts, null, await parts.Names.ReadAsync()) { Named = bucket };
         if (HttpMethods.IsOptions(request.Method))
         {
             Cors.AnswerPreflight(call);

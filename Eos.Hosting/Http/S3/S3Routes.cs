@@ -41,8 +41,9 @@ internal static class S3Routes
             { Key: "" } => OfBucket(request.Method, part),
             _ => OfObject(request.Method, part, request.Header("x-amz-copy-source") is not null),
         };
-        return route
-            ?? throw (
+        return route is not null
+            ? call => route(call.For(S3Action.Of(request, part)))
+            : throw (
                 part.Length > 0
                     ? S3Error.NotImplemented($"{request.Method} ?{part}")
                     : new S3Error(405, "MethodNotAllowed", $"{request.Method} is not for this resource")
@@ -60,11 +61,10 @@ internal static class S3Routes
         }
 
         if (
-            headers.GetValueOrDefault("x-amz-storage-class")
-            is not (null or "" or ObjectHeaders.StorageClass)
-                and var other
+            headers.GetValueOrDefault("x-amz-storage-class") is { Length: > 0 } wanted
+            && !StorageClasses.IsKnown(wanted)
         )
-            throw S3Error.NotImplemented($"the storage class {other}");
+            throw new S3Error(400, "InvalidStorageClass", $"there is no storage class {wanted}");
     }
 
     private static Func<S3Call, Task>? OfBucket(string method, string part) =>
@@ -79,6 +79,10 @@ internal static class S3Routes
             ("GET", "uploads") => UploadListings.ListUploadsAsync,
             ("GET", "acl") => BucketSettings.GetGrantsAsync,
             ("PUT", "acl") => BucketSettings.PutGrantsAsync,
+            ("GET", "policy") => BucketPolicies.GetAsync,
+            ("PUT", "policy") => BucketPolicies.PutAsync,
+            ("DELETE", "policy") => BucketPolicies.DeleteAsync,
+            ("GET", "policyStatus") => BucketPolicies.GetStatusAsync,
             _ => BucketSettings.Find(method, part),
         };
 
@@ -88,6 +92,7 @@ internal static class S3Routes
             ("GET" or "HEAD", "") => ObjectReads.GetAsync,
             ("PUT", "") => copies ? ObjectWrites.CopyAsync : ObjectWrites.PutAsync,
             ("DELETE", "") => ObjectRemovals.RemoveAsync,
+            ("POST", "restore") => StorageClasses.RestoreAsync,
             ("GET", "attributes") => ObjectReads.GetAttributesAsync,
             ("POST", "uploads") => Multipart.BeginAsync,
             ("PUT", "uploadId") => copies ? Multipart.CopyPartAsync : Multipart.PutPartAsync,

@@ -37,11 +37,16 @@ internal static class S3Xml
     /// <summary>Null: there is no body.</summary>
     public static async Task<XElement?> ReadOptionalAsync(S3Call call, string root, int maxBytes = MaxSettingBytes)
     {
+        var bytes = await ReadBytesAsync(call, maxBytes);
+        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes, MaxNodes, root));
+    }
+
+    public static async Task<byte[]> ReadBytesAsync(S3Call call, int maxBytes)
+    {
         // a checksum in the header of a completion is that of the object
         var terms = PayloadTerms.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
         await using var body = call.OpenBody(terms with { MaxBytes = maxBytes });
-        var bytes = await BufferedBody.ReadAsync(call.Http, body, maxBytes, () => Task.FromResult(call.UidOrNobody));
-        return bytes.Length == 0 ? null : S3Schema.Check(LimitedXml.ParseBare(bytes, MaxNodes, root));
+        return await BufferedBody.ReadAsync(call.Http, body, maxBytes, () => Task.FromResult(call.UidOrNobody));
     }
 
     public static XElement Parse(string text, string root) =>

@@ -98,7 +98,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
             where value.Length > 0
             select $"&{key}={Uri.EscapeDataString(value)}"
         );
-        if (call.IsDav)
+        if (call.IsRelayed)
         {
             RequireTls(call.Request);
             await relay.RunAsync(call.Http, open, QueryFor);
@@ -115,7 +115,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         string QueryFor(GatewayProtocol.Redirect to) => sendsType ? query + ContentTypes.ToQuery(call.Path, to) : query;
     }
 
-    private void RequireTls(HttpRequest request)
+    public void RequireTls(HttpRequest request)
     {
         if (needsTls && !request.IsHttps)
             throw new EosException(Errno.AccessDenied, "this node moves contents by TLS only");
@@ -129,7 +129,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     {
         var headers = call.Request.Headers;
         var waits = headers.Expect.ToString().Equals("100-continue", StringComparison.OrdinalIgnoreCase);
-        if (!call.IsDav && headers.TransferEncoding.Count > 0 && !waits)
+        if (!call.IsRelayed && headers.TransferEncoding.Count > 0 && !waits)
             throw new HttpRefusal(
                 StatusCodes.Status411LengthRequired,
                 Errno.Invalid,

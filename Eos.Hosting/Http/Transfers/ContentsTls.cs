@@ -19,14 +19,14 @@ internal sealed class ContentsTls
     private const byte HandshakeRecord = 0x16;
 
     private readonly KeyRing _ring;
-    private readonly SslServerAuthenticationOptions? _ofCertificate;
+    private readonly ServerCertificate? _certificate;
     private readonly TimeSpan _timeout;
 
     /// <exception cref="ConfigurationException">The node has no cluster key.</exception>
-    public ContentsTls(HttpSettings settings, KeyRing? ring)
+    public ContentsTls(HttpSettings settings, KeyRing? ring, ServerCertificate? certificate)
     {
         _ring = ring ?? throw new ConfigurationException($"eos.http.encrypt-contents needs {KeyFile.ClientKey}");
-        _ofCertificate = settings.Tls is null ? null : HttpTls.CreateServerOptions(settings.Tls);
+        _certificate = certificate;
         _timeout = settings.ClientTimeout;
     }
 
@@ -67,7 +67,7 @@ internal sealed class ContentsTls
     private SslServerAuthenticationOptions OptionsFor(string wanted)
     {
         var (hint, name) = KeyPins.SplitHint(wanted);
-        var own = name == PinnedTls.ServerName ? null : _ofCertificate?.ServerCertificateContext;
+        var own = name == PinnedTls.ServerName ? null : _certificate?.Context;
         return new SslServerAuthenticationOptions
         {
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,

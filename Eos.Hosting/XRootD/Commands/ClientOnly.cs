@@ -7,7 +7,7 @@ internal static class ClientOnly
 {
     private static readonly (string Reason, string[] Verbs)[] Table =
     [
-        ("it reads a file of the client's machine", ["config export", "motd", "source"]),
+        ("it reads a file of the client's machine", ["config export", "login", "logout", "motd", "source"]),
         ("files are opened and read", ["cat", "cp"]),
         ("it measures from the client's machine", ["ns benchmark", "test ls", "test lsla", "test mkdir", "test rmdir"]),
         (
@@ -85,6 +85,22 @@ internal static class ClientOnly
                 "password ls",
                 "password new",
                 "password rm",
+                "permissions posix",
+                "team add",
+                "team join",
+                "team leave",
+                "team ls",
+                "team rm",
+                "user add",
+                "user credentials",
+                "user disable",
+                "user enable",
+                "user invite",
+                "user ls",
+                "user revoke",
+                "user rm",
+                "user show",
+                "vid anonymous",
                 "recycle project",
                 "s3 key add",
                 "s3 key ls",

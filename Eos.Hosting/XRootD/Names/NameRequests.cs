@@ -219,6 +219,19 @@ internal sealed partial class NameRequests(
         return Reply.Done;
     }
 
+    private async Task<bool> IsDirectoryAsync(RootPath path, CancellationToken cancel)
+    {
+        try
+        {
+            return (await ClientFor(path).StatAsync(path.Path, cancel)).Kind
+                == Gateway.GatewayProtocol.EntryKind.Directory;
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry)
+        {
+            return false;
+        }
+    }
+
     private async Task<Reply> MoveAsync(Request request, CancellationToken cancel)
     {
         var text = request.Payload.Span;
@@ -230,7 +243,12 @@ internal sealed partial class NameRequests(
         var from = RootPath.Parse(Request.TextOf(text[..length]));
         var to = RootPath.Parse(Request.TextOf(text[(length + 1)..]));
         var keys = from.Query.SetItems(to.Query); // a token may stand behind either name
-        await ClientFor(to with { Query = keys }).RenameOverAsync(from.Path, to.Path, cancel);
+        var isInto =
+            Request.TextOf(text[(length + 1)..]).Split('?')[0].EndsWith('/')
+            && await IsDirectoryAsync(to with { Query = keys }, cancel);
+        var target = isInto ? $"{to.Path.TrimEnd('/')}/{from.Path.Split('/')[^1]}" : to.Path;
+
+        await ClientFor(to with { Query = keys }).RenameOverAsync(from.Path, target, cancel);
         return Reply.Done;
     }
 

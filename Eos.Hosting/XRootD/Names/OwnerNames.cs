@@ -1,21 +1,39 @@
+using Akka.Actor;
 using Eos.Identity;
+using Eos.Instance;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>The names of this node's users, read again when they are older than a minute.</summary>
+/// <summary>The names of the instance's users, and of this machine's as they were a minute ago at most.</summary>
 internal sealed class OwnerNames
 {
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(1);
 
     private (UserBook Book, long Until) _known = (UserBook.Empty, 0);
 
+    private volatile AccountBook _accounts = AccountBook.Empty;
+
     public async ValueTask<UserBook> ReadAsync()
     {
         var (book, until) = _known;
-        if (Environment.TickCount64 < until)
+        if (Environment.TickCount64 >= until)
+            (book, until) = (await UserFiles.ReadAsync(), Environment.TickCount64 + (long)Life.TotalMilliseconds);
+        else if (book.Accounts == _accounts)
             return book;
-        book = await UserFiles.ReadAsync();
-        _known = (book, Environment.TickCount64 + (long)Life.TotalMilliseconds);
+        _known = (book = book.With(_accounts), until);
         return book;
+    }
+
+    /// <summary>From now on the users and teams of the instance are known too.</summary>
+    public void Follow(ActorSystem system, IActorRef instance) =>
+        system.ActorOf(Props.Create(() => new Follower(this, instance)));
+
+    private sealed class Follower : ReceiveActor
+    {
+        public Follower(OwnerNames names, IActorRef instance)
+        {
+            Receive<InstanceProtocol.Published>(published => names._accounts = AccountBook.Of(published.State));
+            instance.Tell(new InstanceProtocol.Subscribe());
+        }
     }
 }

@@ -19,8 +19,9 @@ export const action = (label, route, options = {}) =>
  * Opens a route's dialog. `about` names the target, and `given` holds values that the user is not asked for.
  * `fields` overrides inputs by parameter: `value` is the initial value, and `send` converts what was typed.
  * If `keep` is set, the response is shown for copying under that caption. `done` is called on success.
+ * `outcome` is the notice for a command that prints nothing.
  */
-export function ask(route, { title, about, given = {}, fields = {}, warning, keep, done }) {
+export function ask(route, { title, about, given = {}, fields = {}, warning, keep, done, outcome = "done" }) {
     const description = routeOf(route);
     const schema = description.requestBody.content["application/json"].schema;
     const inputs = Object.entries(schema.properties)
@@ -34,7 +35,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         title,
         warning: warning ?? description["x-eos-warning"],
         about,
-        content: [inputs, command],
+        content: [inputs, description["x-eos-command"] && command],
         run: async () => {
             const { message } = await act(route, values());
             if (keep) showToCopy(keep, message);
@@ -43,7 +44,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
                     message
                         .split("\n")
                         .at(-1)
-                        .replace(/^success: /, "") || `${title}: done`,
+                        .replace(/^success: /, "") || `${title}: ${outcome}`,
                 );
             done?.(values());
             refreshPanels();
@@ -87,18 +88,25 @@ export function confirm({ title, about, warning, content, run }) {
     }
 }
 
-function inputOf(key, { title, description, enum: choices, required, value, send = (typed) => typed }) {
+function inputOf(key, { title, description, enum: choices, format, required, value, send = (typed) => typed }) {
+    const type = format === "password" ? format : undefined;
     const input = choices
         ? h(
               "select",
               { name: key },
               choices.map((choice) => h("option", { selected: choice === value }, choice)),
           )
-        : h("input", { name: key, value, required, autocomplete: "off", spellcheck: "false" });
+        : h("input", { name: key, type, value, required, autocomplete: "off", spellcheck: "false" });
     const hint = description && h("small.quiet", description);
     const label = h("label", h("span", title, !required && h("span.quiet", " (optional)")), input, hint);
     label.read = () => [key, input.value && send(input.value)];
     return label;
+}
+
+/** Shows content in a dialog that has only a Close button. */
+export function show(title, ...content) {
+    const close = h("button", { type: "button", onclick: () => dialog.close() }, "Close");
+    const dialog = open(title, h("h2", name(title)), content, h("div.buttons", close));
 }
 
 function showToCopy(sentence, text) {

@@ -37,14 +37,14 @@ export const act = (route, values = {}) =>
         body: JSON.stringify(values),
     });
 
-/** Returns the equivalent eos command, quoted for a shell. */
+/** Returns the equivalent eos command, quoted for a shell, or "" if there is none. */
 export function commandOf(route, values = {}) {
     const placeholder = /\{(\w+)(\??)\}/g;
     const isLeftOut = (arg) => [...arg.matchAll(placeholder)].some(([, key, optional]) => optional && !values[key]);
     const fill = (arg) => arg.replace(placeholder, (_, key) => values[key] || key.toUpperCase());
-    return routeOf(route)
-        ["x-eos-command"].split(" ")
-        .filter((arg) => !isLeftOut(arg))
+    return (routeOf(route)["x-eos-command"] ?? "")
+        .split(" ")
+        .filter((arg) => arg && !isLeftOut(arg))
         .flatMap((arg) => (arg.startsWith("-") ? arg.split("=") : arg))
         .map((arg) => quote(fill(arg)))
         .join(" ");

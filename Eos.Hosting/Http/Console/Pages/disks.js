@@ -120,7 +120,7 @@ function actionsOf(disk) {
     const options = { about: `#${disk.fsid} on ${disk.node}: ${disk.path}`, given: { fsid: `${disk.fsid}` } };
     const isEmpty = disk.status === "empty";
     return [
-        !isEmpty && disk.level !== "busy" && action("Drain", "disks/drain", options),
+        !isEmpty && disk.level !== "busy" && action("Drain", "disks/drain", { ...options, outcome: "started" }),
         disk.status !== "rw" && action("Enable", "disks/use", options),
         action("Replace", "disks/replace", options),
         isEmpty && action("Remove", "disks/remove", options),

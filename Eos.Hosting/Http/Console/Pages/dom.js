@@ -38,6 +38,7 @@ function updateElement(old, wanted) {
     for (const { name, value } of wanted.attributes)
         if (old.getAttribute(name) !== value) old.setAttribute(name, value);
     old.onclick = wanted.onclick;
+    if (old.type === "checkbox") old.checked = wanted.checked;
     updateChildren(old, [...wanted.childNodes]);
 }
 

@@ -2,6 +2,8 @@ import { may, session, urlOf } from "./api.js";
 import { action } from "./actions.js";
 import { badge, bytes, properties, h, hashOf, link, name, number, table, time } from "./dom.js";
 import { panel } from "./panels.js";
+import { preview } from "./preview.js";
+import { selection } from "./selection.js";
 import { uploader } from "./uploads.js";
 
 const join = (directory, entry) => `${directory.replace(/\/$/, "")}/${entry}`;
@@ -12,10 +14,13 @@ const go = (page, values) => (location.hash = hashOf(page, values));
 
 /** Shows a directory one page at a time, so that directories of any size load quickly. */
 export function files(query) {
-    const path = query.get("path") || `/eos/${session.caller.instance ?? ""}`;
+    const path = query.get("path") || session.caller.home || `/eos/${session.caller.instance ?? ""}`;
     const after = query.get("after") ?? "";
     const uploads = uploader(path);
-    const inHere = { title: "Name", description: "", send: (typed) => join(path, typed) };
+    const pathOf = (entryName) => join(path, entryName);
+    const selected = selection(path, pathOf, () => section.redraw());
+    const none = after ? "No more entries." : "This directory is empty. Drop files here to upload them.";
+    const inHere = { title: "Name", description: "", send: pathOf };
     const tools = [
         jump(path),
         uploads.button,
@@ -24,7 +29,8 @@ export function files(query) {
         h("a.choice", { href: hashOf("bin") }, "Recycle bin"),
     ];
     const draw = (entries, { next }) => [
-        listing(path, entries, after ? "No more entries." : "This directory is empty. Drop files here to upload them."),
+        selected.tools(entries),
+        listing(path, entries, selected, none),
         h(
             "p.pages",
             after && link("First page", "files", { path }),
@@ -62,7 +68,7 @@ function justBefore(text) {
     return last ? `${characters.join("")}${String.fromCodePoint(last.codePointAt(0) - 1)}\u{10ffff}` : "";
 }
 
-function listing(directory, entries, none) {
+function listing(directory, entries, selected, none) {
     const title = (item) => {
         const path = join(directory, item.name);
         if (item.type === "directory") return link([name(item.name), "/"], "files", { path });
@@ -70,23 +76,26 @@ function listing(directory, entries, none) {
     };
     return table(
         [
-            ["Name", title, "text"],
-            ["Size", (item) => bytes(item.size), "number"],
-            ["Modified", (item) => time(item.modified), "minor"],
+            [selected.checkbox("Select all", entries), (item) => selected.checkbox(item.name, [item]), "select"],
+            [selected.heading("Name", "name"), title, "text"],
+            [selected.heading("Size", "size"), (item) => bytes(item.size), "number"],
+            [selected.heading("Modified", "modified"), (item) => time(item.modified), "minor"],
             ["Owner", (item) => `${item.user}:${item.group}`, "minor"],
             ["Mode", (item) => h("code", letters(item.mode)), "minor"],
-            ["", (item) => actionsOf(join(directory, item.name), item.type === "directory"), "actions"],
+            ["", (item) => actionsOf(join(directory, item.name), item.type === "directory", item.size), "actions"],
         ],
-        entries,
+        selected.sorted(entries),
         none,
     );
 }
 
-function actionsOf(path, isDirectory, done) {
+function actionsOf(path, isDirectory, size, done) {
     const options = { about: path, given: { path } };
+    const download = urlOf(isDirectory ? "files/archive" : "files/contents", { path });
     const keep = "Anyone with this link can read the file until it expires:";
     return [
-        !isDirectory && h("a.choice", { href: urlOf("files/contents", { path }), download: true }, "Download"),
+        !isDirectory && h("button", { type: "button", onclick: () => preview(path, size) }, "Preview"),
+        h("a.choice", { href: download, download: true }, "Download"),
         !isDirectory && action("Share", "files/share", { ...options, fields: { lifetime: { value: "7d" } }, keep }),
         action("Rename", "files/rename", { ...options, fields: { to: { value: path } }, done }),
         action("Delete", isDirectory ? "files/remove-tree" : "files/remove", { ...options, done }),
@@ -112,7 +121,7 @@ export function entry(query) {
         return [
             h(
                 "div.tools",
-                actionsOf(path, !isFile, () => go("files", { path: parentOf(path) })),
+                actionsOf(path, !isFile, info.size, () => go("files", { path: parentOf(path) })),
             ),
             summary(info, isFile),
             h("h3", "Permissions"),

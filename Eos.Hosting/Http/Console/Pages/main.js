@@ -3,9 +3,10 @@ import { act, loadRoutes, may, read, session } from "./api.js";
 import { confirm, notify } from "./actions.js";
 import { h, hashOf, link, name, quiet, update } from "./dom.js";
 import { closePanels } from "./panels.js";
+import { buckets } from "./buckets.js";
 import { disks } from "./disks.js";
 import { bin, entry, files } from "./files.js";
-import { login } from "./login.js";
+import { invited, login } from "./login.js";
 import { metadata } from "./metadata.js";
 import { overview } from "./overview.js";
 import { people } from "./people.js";
@@ -27,8 +28,10 @@ const PAGES = {
     files: { title: "Files", draw: files },
     entry: { title: "Files", draw: entry, below: "files" },
     bin: { title: "Recycle bin", draw: bin, below: "files" },
+    buckets: { title: "Buckets", draw: buckets },
     people: { title: "People", draw: people },
     login: { title: "Log in", draw: () => login(loginProblem, enter), below: "login" },
+    invitation: { title: "Invitation", draw: invitationPage, below: "login" },
 };
 
 const main = document.querySelector("main");
@@ -36,10 +39,18 @@ const isOffered = (page) => !page.needs || may(page.needs);
 let loginProblem = "";
 let spare = { code: "", createdAt: 0 };
 
+const isLoggedIn = () => session.caller.uid !== NOBODY.uid || session.caller.proof === "token";
+
+function invitationPage() {
+    const code = new URLSearchParams(location.hash.slice(1)).get("invitation") ?? "";
+    return invited(code, isLoggedIn() && session.caller.user, enter);
+}
+
 function show() {
-    const [wanted, query] = location.hash.slice(1).split(/\?(.*)/s);
-    const home = session.caller.uid === NOBODY.uid ? "login" : may("health") ? "overview" : "files";
-    const key = Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem ? wanted : home;
+    const [wanted, query] = location.hash.slice(1).split(/[?=](.*)/s);
+    const home = !isLoggedIn() ? "login" : may("health") ? "overview" : "files";
+    const isShown = wanted === "invitation" || (Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem);
+    const key = isShown ? wanted : home;
     const page = PAGES[key];
     const menu = Object.entries(PAGES).filter(([, item]) => !item.below && isOffered(item));
     const current = (other) => (other === (page.below ?? key) ? "page" : undefined);
@@ -56,7 +67,7 @@ function show() {
 }
 
 function callerLine() {
-    if (session.caller.uid === NOBODY.uid && session.caller.proof !== "token") return link("Log in", "login");
+    if (!isLoggedIn()) return link("Log in", "login");
     return [name(session.caller.user), h("button", { type: "button", onclick: logOut }, "Log out")];
 }
 
@@ -134,6 +145,11 @@ async function renewSpareLink() {
 /** The code is in the URL fragment to keep it out of logs. An already used link leaves the session unchanged. */
 async function followAddress() {
     const code = location.hash.match(/^#login=(.+)/)?.[1];
+    const failure = location.hash.startsWith("#error=") && new URLSearchParams(location.hash.slice(1)).get("error");
+    if (failure) {
+        loginProblem = `Single sign-on has failed: ${failure.slice(0, 200)}`;
+        history.replaceState(null, "", location.pathname);
+    }
     if (!code) return show();
     const uid = Number(code.split(".")[1]);
     if (session.caller.uid === NOBODY.uid || Number(session.caller.uid) === uid) return redeem(code);

@@ -129,8 +129,15 @@ function load(span) {
 }
 
 /** Lines that differ only in their numbers are shown once. */
+/** Akka reports a lost connection with several lines about its own actors. */
+function plain(text) {
+    const peer = text.match(/akka(?:\.ssl)?\.tcp:\/\/[^@\s]+@((?:\[[^\]]+\]|[^\s:/]+):\d+)(?!.*akka(?:\.ssl)?\.tcp:)/)?.[1];
+    const isAboutLink = /associat|unreachable|quarantin|gated|heartbeat|dead letter/i.test(text);
+    return peer && isAboutLink ? `The connection to the node at ${peer} was interrupted.` : text;
+}
+
 function log(lines) {
-    const newest = lines.toSorted((a, b) => b.time - a.time);
+    const newest = lines.map((line) => ({ ...line, text: plain(line.text) })).sort((a, b) => b.time - a.time);
     const kinds = [...Map.groupBy(newest, (line) => line.text.replace(/\d+/g, "")).values()];
     return table(
         [

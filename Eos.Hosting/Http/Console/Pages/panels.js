@@ -28,7 +28,8 @@ export function panel({ title, route, values, tools, draw, fixed, pause = PAUSE_
     const body = h("div", quiet("Loading…"));
     const problem = h("p.problem", { role: "alert" });
     const head = title && h("div.head", h("h2", title), h("div.tools", [tools]));
-    const command = h("code.command", commandOf(route, values));
+    const line = commandOf(route, values);
+    const command = line && h("code.command", line);
     const section = h(`section.${wide ? "wide" : ""}`, { "data-route": route }, head, problem, body, fixed, command);
     let response, timer;
     let turn = 0;

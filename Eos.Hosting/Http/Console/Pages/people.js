@@ -1,11 +1,13 @@
+import { session } from "./api.js";
+import { accounts } from "./accounts.js";
 import { action } from "./actions.js";
+import { KEY_CAPTION } from "./buckets.js";
 import { badge, bar, bytes, h, name, number, searchField, table } from "./dom.js";
 import { panel } from "./panels.js";
 
 const PAUSE_MS = 10_000;
-const KEY_CAPTION = "Use these credentials in your S3 client:";
 
-export function people() {
+export function people(query) {
     const search = searchField("User, group or path", () => quotas.redraw());
     const quotas = panel({
         title: "Quota",
@@ -16,6 +18,7 @@ export function people() {
     });
     const half = { pause: PAUSE_MS, wide: false };
     return [
+        accounts(query.get("user")),
         panel({ title: "Most active in the last minute", route: "busiest", draw: busiest }),
         quotas,
         panel({
@@ -139,11 +142,14 @@ function keys(all) {
 
 function tokens() {
     const now = () => Math.floor(Date.now() / 1000);
+    const isRoot = session.caller.uid === 0;
     const issue = action("Issue a token", "tokens/issue", {
+        given: isRoot ? {} : { user: "" },
         keep: "Anyone with this token has its permissions until it expires:",
         fields: {
             path: { title: "Directory", send: (typed) => typed.replace(/\/?$/, "/") },
             flags: { value: "rx" },
+            user: { title: "Owner", description: "The user who owns what the bearer writes." },
             expires: {
                 title: "Days",
                 description: "How long the token is valid.",
@@ -162,9 +168,6 @@ function tokens() {
     return h(
         "section",
         h("div.head", h("h2", "Tokens"), h("div.tools", [issue, revoke])),
-        h(
-            "p.quiet",
-            "A token grants temporary access to a directory. Tokens are signed, not stored, and cannot be listed.",
-        ),
+        h("p.quiet", "A token grants temporary access to a directory. Yours are listed with your credentials."),
     );
 }

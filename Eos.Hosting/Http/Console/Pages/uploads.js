@@ -1,5 +1,5 @@
 // Uploads run one at a time, and continue when the user switches to another page of the console.
-import { ApiError, quote, read, urlOf } from "./api.js";
+import { act, ApiError, quote, read, urlOf } from "./api.js";
 import { confirm } from "./actions.js";
 import { badge, bytes, h, name, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
@@ -12,24 +12,72 @@ let last = Promise.resolve();
 window.addEventListener("beforeunload", (event) => rows.querySelector("progress") && event.preventDefault());
 
 export function uploader(directory) {
-    const input = h("input", { type: "file", multiple: true, hidden: true, onchange: () => add(input.files) });
+    const top = directory.replace(/\/$/, "");
+    const picker = (options) => h("input", { type: "file", hidden: true, onchange: addPicked, ...options });
+    const [files, folder] = [picker({ multiple: true }), picker({ webkitdirectory: true })];
 
-    function add(files) {
-        [...files].forEach((file) => enqueue(file, `${directory.replace(/\/$/, "")}/${file.name}`));
-        input.value = "";
+    function addPicked({ target }) {
+        const made = new Set();
+        for (const file of target.files) {
+            const names = (file.webkitRelativePath || file.name).split("/");
+            const parents = names.slice(1).map((_, index) => `${top}/${names.slice(0, index + 1).join("/")}`);
+            parents.filter((path) => !made.has(path) && made.add(path)).forEach(enqueueDirectory);
+            enqueue(file, `${top}/${names.join("/")}`);
+        }
+        target.value = "";
     }
 
     return {
         list,
-        button: [h("button.primary", { type: "button", onclick: () => input.click() }, "Upload"), input],
+        button: [
+            h("button.primary", { type: "button", onclick: () => files.click() }, "Upload"),
+            files,
+            h("button", { type: "button", onclick: () => folder.click() }, "Upload a folder"),
+            folder,
+        ],
         takeDropsOn(element) {
             element.ondragover = (event) => event.preventDefault();
             element.ondrop = (event) => {
                 event.preventDefault();
-                add(event.dataTransfer.files);
+                for (const item of event.dataTransfer.items) {
+                    const [entry, file] = [item.webkitGetAsEntry(), item.getAsFile()];
+                    if (entry?.isDirectory) addDropped(entry, top);
+                    else if (file) enqueue(file, `${top}/${file.name}`);
+                }
             };
         },
     };
+}
+
+/** Queues an entry of a dropped folder. A reader returns the entries in batches. */
+async function addDropped(entry, parent) {
+    const path = `${parent}/${entry.name}`;
+    try {
+        if (entry.isFile) return enqueue(await new Promise((...ends) => entry.file(...ends)), path);
+        enqueueDirectory(path);
+        const reader = entry.createReader();
+        const next = () => new Promise((...ends) => reader.readEntries(...ends));
+        for (let batch = await next(); batch.length > 0; batch = await next())
+            for (const child of batch) await addDropped(child, path);
+    } catch (error) {
+        showFailure(path, error);
+    }
+}
+
+function enqueueDirectory(path) {
+    last = last.then(async () => {
+        try {
+            if (!(await exists(path))) await act("files/mkdir", { path });
+            refreshPanels();
+        } catch (error) {
+            showFailure(path, error);
+        }
+    });
+}
+
+function showFailure(path, error) {
+    rows.append(h("div.upload", name(path), h("span.tools", badge("fail", "failed"), error.message)));
+    list.hidden = false;
 }
 
 function clearEnded() {

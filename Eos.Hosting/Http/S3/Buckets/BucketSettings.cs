@@ -56,7 +56,6 @@ internal static class BucketSettings
     /// <summary>Settings that no bucket has. Clients ask for them to show a bucket.</summary>
     private static readonly Dictionary<string, string> Absent = new()
     {
-        ["policy"] = "NoSuchBucketPolicy",
         ["encryption"] = "ServerSideEncryptionConfigurationNotFoundError",
         ["website"] = "NoSuchWebsiteConfiguration",
         ["replication"] = "ReplicationConfigurationNotFoundError",
@@ -76,18 +75,15 @@ internal static class BucketSettings
             _ => null,
         };
 
-    public static Task GetGrantsAsync(S3Call call)
+    public static async Task GetGrantsAsync(S3Call call)
     {
-        var bucket = call.Bucket;
-        return call.Owns(bucket.Owner) || call.IsGranted(bucket, S3Right.READ_ACP)
-            ? bucket.Grants.AnswerAsync(call, bucket.Owner.Uid)
-            : throw S3Error.Denied("no permission to read the grants");
+        await call.RequireOwnerAsync(S3Right.READ_ACP);
+        await call.Bucket.Grants.AnswerAsync(call, call.Bucket.Owner.Uid);
     }
 
     public static async Task PutGrantsAsync(S3Call call)
     {
-        if (!call.Owns(call.Bucket.Owner) && !call.IsGranted(call.Bucket, S3Right.WRITE_ACP))
-            throw S3Error.Denied("no permission to change the grants");
+        await call.RequireOwnerAsync(S3Right.WRITE_ACP);
         var owner = call.Bucket.Owner.Uid;
         var grants = await GrantList.ReadAsync(call, owner);
         await StoreAsync(call, call.ClientFor(S3Right.WRITE_ACP), GrantsKey, grants.TextFor(owner));
@@ -114,8 +110,7 @@ internal static class BucketSettings
 
     private static async Task PutAsync(S3Call call, Setting setting, Func<S3Call, XElement, Task<string>> check)
     {
-        if (!call.Owns(call.Bucket.Owner))
-            throw S3Error.Denied("only its owner changes the settings of a bucket");
+        await call.RequireOwnerAsync();
         await StoreAsync(call, call.Client, setting.Key, await check(call, await S3Xml.ReadAsync(call, setting.Root)));
     }
 
@@ -126,7 +121,7 @@ internal static class BucketSettings
     }
 
     /// <param name="value">Empty: the attribute goes.</param>
-    private static async Task StoreAsync(S3Call call, Client.EosClient client, string key, string value)
+    public static async Task StoreAsync(S3Call call, Client.EosClient client, string key, string value)
     {
         try
         {

@@ -16,6 +16,8 @@ internal static class Buckets
     private const uint OwnersAlone = 0x1c0,
         SharedAndSticky = 0x3ff;
 
+    public const string NameRule = "a name has 3 to 63 small letters, digits, dashes and dots, as one of DNS";
+
     private const int MaxListed = 10_000;
 
     public static bool IsName(string name) =>
@@ -40,7 +42,11 @@ internal static class Buckets
                 var owner = entry.Attributes.Owner;
                 var isShown =
                     entry.Kind != EntryKind.File
-                    && (call.Owns(owner) || (entry.Kind == EntryKind.Link && owner.Uid == 0));
+                    && (
+                        call.Signer?.Key.Scope.Bucket is { Length: > 0 } only
+                            ? entry.Name == only
+                            : call.Owns(owner) || (entry.Kind == EntryKind.Link && owner.Uid == 0)
+                    );
                 if (
                     isShown
                     && call.Uid is not null
@@ -85,7 +91,7 @@ internal static class Buckets
     /// <summary>Refuses who may not list the bucket.</summary>
     public static Task RequireReadingAsync(S3Call call) =>
         call.Owns(call.Bucket.Owner)
-            ? Task.CompletedTask
+            ? call.RequireOwnerAsync()
             : call.ClientFor(S3Right.READ)
                 .ListKeysAsync(call.Bucket.At(""), "/", new KeyRange("", "", 1, false), call.Cancel);
 
@@ -96,13 +102,12 @@ internal static class Buckets
         if (call.Uid is not { } uid)
             throw S3Error.Denied("a bucket is made with a key");
         if (call.Named is null && !IsName(name))
-            throw new S3Error(
-                400,
-                "InvalidBucketName",
-                "a name has 3 to 63 small letters, digits, dashes and dots, as one of DNS"
-            );
+            throw new S3Error(400, "InvalidBucketName", NameRule);
         var wanted = await AttributesAsync(call, uid);
-        if (call.Named is null && await TryMakeAsync(call, $"{call.Parts.Settings.Buckets}/{name}"))
+        if (
+            call.Named is null
+            && await TryMakeAsync(call.Parts.Own, call.Client, $"{call.Parts.Settings.Buckets}/{name}", call.Cancel)
+        )
         {
             if (wanted.Count > 0)
                 await call.Client.SetAttributesAsync(
@@ -127,8 +132,7 @@ internal static class Buckets
     public static async Task DeleteAsync(S3Call call)
     {
         var (bucket, client) = (call.Bucket, call.Client);
-        if (!call.Owns(bucket.Owner))
-            throw S3Error.Denied("only its owner removes a bucket");
+        await call.RequireOwnerAsync();
         var notEmpty = new S3Error(
             409,
             "BucketNotEmpty",
@@ -189,15 +193,16 @@ internal static class Buckets
         return all.Where(one => one.Value.Length > 0).ToDictionary();
     }
 
+    /// <summary>Makes the directory of a bucket for a caller.</summary>
     /// <returns>False: the name is taken.</returns>
-    private static async Task<bool> TryMakeAsync(S3Call call, string path)
+    public static async Task<bool> TryMakeAsync(EosClient root, EosClient caller, string path, CancellationToken cancel)
     {
-        var (own, top) = (call.Parts.Own, call.Parts.Settings.Buckets);
-        if (await OpenToUsersAsync(own, top, call.Cancel))
-            await own.ChangeModeAsync(top, SharedAndSticky, CancellationToken.None);
+        var top = path[..path.LastIndexOf('/')];
+        if (await OpenToUsersAsync(root, top, cancel))
+            await root.ChangeModeAsync(top, SharedAndSticky, CancellationToken.None);
         try
         {
-            await call.Client.MakeDirectoryAsync(path, mode: OwnersAlone, cancel: call.Cancel);
+            await caller.MakeDirectoryAsync(path, mode: OwnersAlone, cancel: cancel);
             return true;
         }
         catch (EosException taken) when (taken.Why == Errno.Exists)

@@ -166,7 +166,7 @@ internal static class KeyListings
             yield break;
         yield return new("ETag", ObjectHeaders.QuotedTag(file));
         yield return new("Size", file.Content.Size);
-        yield return new("StorageClass", ObjectHeaders.StorageClass);
+        yield return new("StorageClass", StorageClasses.Of(file));
         if (ObjectHeaders.ChecksumOf(file) is not { } sum)
             yield break;
         yield return new("ChecksumAlgorithm", sum.Kind);

@@ -3,6 +3,7 @@ using Eos.Api;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
@@ -14,6 +15,9 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
 
     /// <summary>Filesystems to prefer.</summary>
     public ImmutableArray<FsId> Beside { get; init; } = [];
+
+    /// <summary>The path of the file that it is a copy of. Null: it is none.</summary>
+    public string? CopyOf { get; init; }
 
     /// <summary>The version id that the client has been told. Null: it is that of the new file.</summary>
     private string? VersionId { get; init; }
@@ -51,6 +55,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         {
             Beside = Beside,
             Replay = Replay,
+            Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
             StoreHere = (to, source) => Call.Parts.Local()?.Store(Call.Http, to, source),
         };
         var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // before he sends a byte

@@ -11,8 +11,7 @@ namespace Eos.Host.Http;
 /// <summary>From the headers of a write to the attributes of a file, and back to those of a read.</summary>
 internal static partial class ObjectHeaders
 {
-    public const string StorageClass = "STANDARD",
-        VersionHeader = "x-amz-version-id",
+    public const string VersionHeader = "x-amz-version-id",
         MarkerHeader = "x-amz-delete-marker";
 
     /// <summary>Of the names and values of all headers that are kept, in bytes of UTF-8.</summary>
@@ -121,6 +120,7 @@ internal static partial class ObjectHeaders
         call.SetHeader("ETag", QuotedTag(file));
         call.SetHeader("Last-Modified", FileHeaders.Date(file.Times.Modified));
         call.SetHeader(VersionHeader, VersionOf(call.Bucket, file));
+        StorageClasses.WriteHeaders(call, file);
         foreach (
             var (key, value) in file.Attributes.Where(one =>
                 one.Key.StartsWith(ObjectAttributes.Header, StringComparison.Ordinal)
@@ -188,7 +188,7 @@ internal static partial class ObjectHeaders
     {
         var bucketOwner = call.Bucket.Owner.Uid;
         var writer = call.Uid ?? bucketOwner;
-        var owner = call.IsGranted(call.Bucket, S3Right.WRITE) ? bucketOwner : writer;
+        var owner = call.IsGranted(call.Bucket, S3Right.WRITE) || call.IsAllowedByPolicy ? bucketOwner : writer;
         return (GrantList.In(headers, writer, bucketOwner) ?? GrantList.Private(writer)).TextFor(owner);
     }
 

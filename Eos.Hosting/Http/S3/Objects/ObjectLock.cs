@@ -66,7 +66,11 @@ internal static class ObjectLock
         var (mode, until, hold) = (Header("mode"), Header("retain-until-date"), Header("legal-hold"));
         if ((mode ?? until ?? hold) is not null)
             Require(call.Bucket);
-        if ((mode ?? until ?? hold) is not null && call.IsGranted(call.Bucket, S3Right.WRITE))
+        if (
+            (mode ?? until ?? hold) is not null
+            && call.IsGranted(call.Bucket, S3Right.WRITE)
+            && !call.IsAllowedByPolicy
+        )
             throw S3Error.Denied("a grant does not allow to lock an object");
         if (hold is not null)
             yield return new(ObjectAttributes.LegalHold, HoldOf(hold));

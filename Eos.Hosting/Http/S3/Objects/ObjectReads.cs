@@ -52,7 +52,7 @@ internal static class ObjectReads
                     {
                         "ETag" => new XElement(name, ObjectHeaders.Tag(file)),
                         "ObjectSize" => new XElement(name, file.Content.Size),
-                        "StorageClass" => new XElement(name, ObjectHeaders.StorageClass),
+                        "StorageClass" => new XElement(name, StorageClasses.Of(file)),
                         "Checksum" => ObjectHeaders.ChecksumOf(file) is { } sum
                             ? new XElement(name, sum.Xml, new XElement("ChecksumType", sum.Type))
                             : null,

@@ -50,7 +50,12 @@ internal static class ObjectRemovals
                 Modified = ObjectConditions.TimeOf(wanted.Text("LastModifiedTime")),
                 Size = S3Request.Number(wanted.Text("Size"), "Size"),
             };
-            var file = await RemoveAsync(call, key, version ?? "", conditions);
+            var file = await RemoveAsync(
+                call.For(S3Action.OnObject("Delete", key, version ?? "")),
+                key,
+                version ?? "",
+                conditions
+            );
             return file?.IsDeleteMarker() == true
                 ? new(
                     "Deleted",

@@ -31,6 +31,7 @@ internal static class ObjectWrites
         )
             throw S3Error.Request("a copy onto itself must replace the metadata");
         target = source.TakesVersionIds ? target.WithVersionId($"{Guid.NewGuid()}") : target;
+        target = target with { CopyOf = source.Path };
         var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
         var kind = request.Header("x-amz-checksum-algorithm") ?? ObjectHeaders.ChecksumOf(source.File)?.Kind;
         var file = await CopyAsync(target, source, null, kind is null ? null : ObjectChecksum.Named(kind), attributes);
@@ -70,7 +71,8 @@ internal static class ObjectWrites
             name == call.Bucket.Name
                 ? call.Bucket
                 : await Bucket.FindAsync(call.Parts, name, call.Cancel) ?? throw Bucket.Missing();
-        var source = await FoundObject.FindAsync(call, bucket, key, version, S3Right.READ);
+        var reading = (call with { Named = bucket }).For(S3Action.OnObject("Get", key, version));
+        var source = await FoundObject.FindAsync(reading, bucket, key, version, S3Right.READ);
         if (ObjectConditions.Of(call.Request, "x-amz-copy-source-").IsKnown(source.File))
             throw S3Error.Precondition();
         call.SetHeader("x-amz-copy-source-version-id", ObjectHeaders.VersionOf(bucket, source.File));

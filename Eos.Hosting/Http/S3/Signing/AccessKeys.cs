@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
@@ -12,6 +13,8 @@ namespace Eos.Host.Http;
 internal sealed record AccessKey(string Secret, Owner User, uint Uid)
 {
     private volatile Derived? _last;
+
+    public KeyScope Scope { get; init; } = KeyScope.Unlimited;
 
     /// <summary>What signs for the day and region of a signature. Those seldom change, so the last is kept.</summary>
     public byte[] For(SignatureV4 signature) =>
@@ -44,7 +47,12 @@ internal sealed class AccessKeys(S3Parts parts)
             ?? throw new S3Error(403, "InvalidAccessKeyId", "there is no such key; see 'eos s3 key ls'");
         var user = new Owner(Number(stored, "uid"), Number(stored, "gid"));
         var who = await parts.ClientFor(http, user).AdministerAsync("whoami", "", [], cancel: http.RequestAborted);
-        var key = new AccessKey(Text(stored, "secret"), user, Number(who.Records[0], "uid"));
+        var key = new AccessKey(Text(stored, "secret"), user, Number(who.Records[0], "uid"))
+        {
+            Scope = KeyScope.Parse((stored["scope"] ?? "").Split(' ')),
+        };
+        if (key.Scope.Expires > 0 && key.Scope.Expires <= now.Seconds)
+            throw new S3Error(403, "InvalidAccessKeyId", "the key has expired");
         if (_known.Count >= MaxKnown)
             _known.Clear();
         _known[id] = (key, now + Life);

@@ -31,7 +31,6 @@ internal static class FormUpload
             : FormPolicy.Check(fields["policy"], fields, call.Now);
 
         S3Routes.CheckHeaders(fields);
-        await call.RequireEntryAsync();
         if (fields.TryGetValue("acl", out var canned))
             fields["x-amz-acl"] = canned;
         if (fields.TryGetValue("tagging", out var tags))
@@ -39,6 +38,8 @@ internal static class FormUpload
                 S3Schema.Check(S3Xml.Parse(tags, "Tagging")).Element("TagSet"),
                 TagList.MaxPerObject
             );
+        call = call.For(new S3Action("PutObject", key) { Headers = fields });
+        await call.RequireEntryAsync();
         var target = NewObject.Of(call, key);
         await using var body = new Payload(
             new FormFile(file),

@@ -83,5 +83,5 @@ internal static class UploadListings
     }
 
     private static XElement[] Owners(S3Call call, uint uid) =>
-        [call.UserXml("Initiator", uid), call.UserXml("Owner", uid), new("StorageClass", ObjectHeaders.StorageClass)];
+        [call.UserXml("Initiator", uid), call.UserXml("Owner", uid), new("StorageClass", StorageClasses.Standard)];
 }

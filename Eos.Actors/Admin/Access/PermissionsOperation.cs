@@ -1,0 +1,121 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// `permissions preview|posix PATH`: lists whose access POSIX permissions would change in a tree, or sets them.
+/// </summary>
+internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts facts)
+    : Operation(admin.Request.Head, RecycleBin.Keeper, facts)
+{
+    public static readonly AdminVerb[] Verbs =
+    [
+        UserVerbs.Managing("permissions", "preview", f =>
+            AdminVerdict.Run(facts => new PermissionsOperation(f, facts))
+        ),
+        UserVerbs.Managing("permissions", "posix", f => AdminVerdict.Run(facts => new PermissionsOperation(f, facts))),
+    ];
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var (path, end) = await ParseAsync(admin.Word(0));
+        if (end is not null)
+            return end;
+        (var top, end) = await KnowAsync(path);
+        if (end is not null)
+            return end;
+        if (admin.Request.Verb == "posix")
+            return await new MovedTree(Facts, Context).MakePosixAsync(top.Path, top.Directory) is { } error
+                ? Refuse(error)
+                : new Report(Op, [], [$"success: {top.Path} has POSIX permissions"]);
+
+        var changes = new AccessChanges(Facts.Users(), () => Caller);
+        var walk = new TreeWalk(Context, changes, () => Caller, Facts) { LearnAsync = LearnLinkAsync };
+        await walk.RunAsync([new TreeNode($"{top.Path}", 0, top.Directory, null, null)]);
+        return changes.Error is { } failure
+            ? Refuse(failure)
+            : AdminOperation.Part(admin.Request, [.. changes.Records], []);
+    }
+
+    /// <summary>Counts the files for each user or group whose right to read or write them would change.</summary>
+    private sealed class AccessChanges(UserBook users, Func<Caller> root) : ITreeVisitor
+    {
+        /// <summary>Stands for a user, and for a group, that nothing names.</summary>
+        private const uint Anybody = uint.MaxValue - 1;
+
+        private readonly SortedDictionary<string, (string Who, string Change, ulong Files, string Example)> _counts =
+            new(StringComparer.Ordinal);
+
+        public Refusal? Error { get; private set; }
+
+        public bool HasEnough => Error is not null;
+
+        public IEnumerable<AdminRecord> Records =>
+            _counts.Values.Select(row =>
+                AdminRecord
+                    .Empty.Add("who", row.Who)
+                    .Add("change", row.Change)
+                    .Add("files", row.Files)
+                    .Add("example", row.Example)
+            );
+
+        public TreeStep Plan(TreeNode directory) => TreeStep.Descend;
+
+        public void Enter(TreeNode directory) { }
+
+        public void File(TreeNode directory, FileEntry file)
+        {
+            var before = directory.Self!;
+            if (before.IsPosix() || file.File.IsLink || directory.IsOfVersions)
+                return;
+            var after = before with { Attributes = before.Attributes.SetItem(PosixRules.Key, PosixRules.Posix) };
+            foreach (var (who, caller) in CallersOf(before, file.File))
+            foreach (var (intent, right) in new[] { (Intent.Read, "read"), (Intent.Update, "write") })
+            {
+                var may = AccessRules.Check(caller, after, intent, file) is null;
+                if (may == AccessRules.Check(caller, before, intent, file) is null)
+                    continue;
+                var change = $"{(may ? "gains" : "loses")} {right}";
+                var row = _counts.GetValueOrDefault(
+                    $"{who} {change}",
+                    (Who: who, Change: change, Files: 0ul, Example: directory.PathOf(file.Name))
+                );
+                _counts[$"{who} {change}"] = row with { Files = row.Files + 1 };
+            }
+        }
+
+        public void Leave(TreeNode directory) { }
+
+        public void Fail(TreeNode directory, Refusal why) => Error = why;
+
+        public Task PauseAsync() => Task.CompletedTask;
+
+        /// <summary>Everybody whom the file or its directory names, and somebody whom they don't.</summary>
+        private IEnumerable<(string Who, Caller Caller)> CallersOf(DirectoryRecord directory, FileRecord file)
+        {
+            var named = new[] { EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.OwnerKey }
+                .SelectMany(key => AclText.Parse(directory.Attributes.GetValueOrDefault(key, ""), isUser: false).Rules)
+                .ToLookup(rule => rule.Subject, rule => rule.Id);
+            var others = new TokenIssuer(Anybody, Anybody, [], []);
+            IEnumerable<(string Who, TokenIssuer User)> all =
+            [
+                .. named[AclSubject.User]
+                    .Union([file.Owner.Uid, directory.Owner.Uid])
+                    .Where(uid => uid != 0)
+                    .Select(uid =>
+                        ($"user {users.User(uid)}", Mapping.WithGroups(uid, users.PrimaryGroupOf(uid), users))
+                    ),
+                .. named[AclSubject.Group]
+                    .Union([file.Owner.Gid, directory.Owner.Gid])
+                    .Select(gid => ($"group {users.Group(gid)}", others with { Gid = gid })),
+                ("others", others),
+            ];
+            return all.Select(one => (one.Who, AccessRules.WithoutToken(one.User, root())));
+        }
+    }
+}

@@ -1,0 +1,172 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// Stores a user or a team, then makes its directory as root. If it is cut short between the two, the same command
+/// completes it.
+/// </summary>
+internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
+    : Operation(admin.Request.Head, RecycleBin.Keeper, facts)
+{
+    private const string DefaultQuota = "100G",
+        DefaultFiles = "1M";
+
+    private const uint Private = 0x1c0, // 0700
+        OfTeam = 0x1f8, // 0770
+        Public = 0x1ed; // 0755
+
+    /// <summary>Null: the command makes none.</summary>
+    public string? Directory { get; init; }
+
+    /// <summary>Whose the directory is to be; root's for a team. Null: the id is not chosen yet.</summary>
+    public Func<InstanceState, Owner?> OwnerIn { get; init; } = _ => null;
+
+    /// <summary>The user or team was there before the command.</summary>
+    public bool Exists { get; init; }
+
+    /// <summary>Gets the path of the directory.</summary>
+    public required Func<InstanceState, string, Revision> Revise { get; init; }
+
+    /// <summary>Gets the lines that say what became of the directory.</summary>
+    public required Func<InstanceState, ImmutableArray<string>, Report> Describe { get; init; }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (Directory is null)
+        {
+            var (changed, error) = await StoreAsync("");
+            return error ?? Describe(changed, []);
+        }
+        if (Limit("quota", DefaultQuota) is not { } volume || Limit("files", DefaultFiles) is not { } files)
+            return Refuse(Errno.Invalid, "--quota and --files take a size above 0, such as 100G and 1M");
+        var (path, end) = await ParseAsync(Directory);
+        if (end is not null)
+            return end;
+        (var found, end) = await FindAsync(path);
+        if (end is not (null or Refused { Why: Errno.NoEntry }))
+            return end;
+        if (end is null && ValidateExisting(found) is { } taken)
+            return taken;
+
+        (var instance, end) = await StoreAsync($"{path}");
+        if (end is not null)
+            return end;
+        var owner = OwnerIn(instance)!.Value;
+        if (found is null && await MakeAsync(path, owner) is { } failed)
+            return failed;
+        if (found is not FoundDirectory { Record.IsQuotaNode: true })
+        {
+            var limited = await WithOwnIdAsync(call =>
+                ChangeAtAsync(path, path, directory => new QuotaProtocol.SetQuota(
+                    directory,
+                    call,
+                    QuotaSubject.Project,
+                    volume,
+                    files,
+                    false
+                ))
+            );
+            if (limited is not Done)
+                return limited;
+            ForgetWay(path, path.Names.Length);
+        }
+        return Describe(instance, found is null ? [] : [$"{path} was there, and keeps its permissions"]);
+    }
+
+    private ulong? Limit(string option, string defaultValue) =>
+        ByteCount.Parse(admin.Has(option) ? admin.Option(option) : defaultValue) is > 0 and var value ? value : null;
+
+    private Refused? ValidateExisting(FoundEntry found)
+    {
+        if (
+            found is not FoundDirectory { Record: var record }
+            || OwnerIn(admin.Instance) is not { } owner
+            || record.Owner.Uid != owner.Uid
+            || (owner.Uid == 0 && record.Owner != owner)
+        )
+            return Refuse(
+                Errno.Exists,
+                $"{found.Path}: exists, and belongs to somebody else: name another one with "
+                    + (admin.Request.Noun == "user" ? "--home" : "--directory")
+            );
+        var isRepeated = admin.Instance.Recent.Contains($"{Op}");
+        return Exists && record.IsQuotaNode && !isRepeated ? Refuse(Errno.Exists, $"{admin.Word(0)} exists") : null;
+    }
+
+    private async Task<Result<InstanceState>> StoreAsync(string path) =>
+        await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, now => Revise(now, path))) switch
+        {
+            InstanceProtocol.Changed changed => changed.State,
+            InstanceProtocol.NotChanged not => Refuse(not.Refusal),
+            _ => new Result<InstanceState>(new Unknown(Op, "the metadata store does not answer")),
+        };
+
+    /// <summary>It is private from its first moment, whatever the directory above allows.</summary>
+    private async Task<IFinal?> MakeAsync(EosPath path, Owner owner)
+    {
+        var made = await WithOwnIdAsync(call =>
+            new MakeDirectoryOperation(
+                new MakeDirectory(HeadOf(call), $"{path.Parent}", Parents: true, Public),
+                Who,
+                Facts
+            ).RunAsync(Context)
+        );
+        if (made is not Done)
+            return made;
+        var (parent, end) = await KnowAsync(path.Parent);
+        if (end is not null)
+            return end;
+
+        var isTeam = owner.Uid == 0;
+        var attributes = AttributeRules
+            .Inherited(parent.Record, path.Name)
+            .RemoveRange([
+                EntryAcl.SysKey,
+                EntryAcl.UserKey,
+                EntryAcl.OwnerKey,
+                OwnershipRules.OwnerKey,
+                AttributeRules.LinkKey,
+                PosixAcl.DefaultKey,
+            ])
+            .SetItem(PosixRules.Key, PosixRules.Posix)
+            .SetItem(QuotaRules.EnforceKey, "1")
+            .SetItem(RecycleBin.Key, $"{RecycleBin.Root(Facts.Settings.Instance)}/");
+        if (isTeam)
+            attributes = attributes
+                .Add(PosixAcl.DefaultKey, "u::rwx,g::rwx,o::---")
+                .Add(EntryAcl.SysKey, $"g:{owner.Gid}:t");
+        var template = new DirectoryRecord(
+            default,
+            default,
+            owner,
+            (isTeam ? OfTeam : Private) | Permission.Inherit,
+            Times.At(Facts.Now),
+            attributes
+        )
+        {
+            SetIds = isTeam ? SetIds.Group : 0,
+        };
+        var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.MakeChild(
+            parent.Directory,
+            call,
+            path.Name,
+            child,
+            null
+        )
+        {
+            Template = template,
+        });
+        return reply is DirectoryProtocol.ChildMade ? null : Refuse(reply, path);
+    }
+}

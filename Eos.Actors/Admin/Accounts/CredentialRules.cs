@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// Records where stored credentials come from, and ends them with all that was derived from them. Pure.
+/// </summary>
+internal static class CredentialRules
+{
+    /// <summary>The lineage of a credential that the caller creates. Empty: the format records none.</summary>
+    public static string OriginOf(AdminFacts f, uint uid) =>
+        f.Format >= Levels.OfAccounts ? Lineage.Derive(f.Who, uid, f.Instance) : "";
+
+    public static AdminVerdict NotInRole(string credential) =>
+        Refuse(Errno.NotPermitted, $"a {credential} outlasts the right to a role: only root makes one in a role");
+
+    public static Revision Record(Revision revision, string id, string origin) =>
+        origin.Length == 0 ? revision : revision.And(Lineage.OriginSection, id, origin);
+
+    /// <summary>Removes a credential and the stored ones that were derived from it.</summary>
+    public static Revision Remove(Revision revision, InstanceState instance, string id, Instant now) =>
+        instance
+            .Section(Lineage.OriginSection)
+            .Where(row => Lineage.Ids(row.Value).Contains(id))
+            .Select(row => row.Key)
+            .Append(id)
+            .Aggregate(revision, (all, one) => Drop(all, instance, one, now));
+
+    /// <summary>
+    /// Ends one credential. Tokens that were derived from it are stored nowhere, and <c>config load</c> restores
+    /// passwords, so its id is kept.
+    /// </summary>
+    public static Revision Revoke(InstanceState instance, uint uid, string id, Instant now) =>
+        Remove(
+            id.StartsWith(CredentialIds.AccessKey, StringComparison.Ordinal)
+                ? Revision.None
+                : Revision.Set(Lineage.RevokedSection, id, $"{uid}"),
+            instance,
+            id,
+            now
+        );
+
+    /// <summary>Ends all credentials of a user, which makes the ids of the revoked ones needless.</summary>
+    /// <param name="listed">The ids of the stored ones, some of which may be older than lineages.</param>
+    public static Revision RevokeAll(InstanceState instance, uint uid, IEnumerable<string> listed, Instant now)
+    {
+        var next = $"{Lineage.GenerationOf(uid, instance) + 1}";
+        var revision = RevokedOf(instance, uid)
+            .Aggregate(Revision.None, (all, id) => all.And(Lineage.RevokedSection, id, null))
+            .And(Lineage.RevokedSection, $"{CredentialIds.User}{uid}", next);
+        revision = listed.Aggregate(revision, (all, id) => Drop(all, instance, id, now));
+        return Remove(revision, instance, Lineage.OfUser(uid, instance), now);
+    }
+
+    public static IEnumerable<string> RevokedOf(InstanceState instance, uint uid) =>
+        from row in instance.Section(Lineage.RevokedSection)
+        where row.Value == $"{uid}" && !row.Key.StartsWith(CredentialIds.User, StringComparison.Ordinal)
+        select row.Key;
+
+    /// <summary>Logs out the console sessions that go back to no password and no single sign-on.</summary>
+    public static Revision EndLinkedSessions(Revision revision, InstanceState instance, Instant now) =>
+        ConsoleSession
+            .In(instance)
+            .Select(row => ConsoleSession.CredentialOf(row.Id))
+            .Where(id => !Lineage.Ids(instance[Lineage.OriginSection, id] ?? "").Any(IsOfAccount))
+            .Aggregate(revision, (all, id) => Drop(all, instance, id, now));
+
+    /// <summary>Removes the rows of one credential. What was derived from it stays.</summary>
+    public static Revision Drop(Revision revision, InstanceState instance, string id, Instant now)
+    {
+        var colon = id.IndexOf(':') + 1;
+        revision = revision.And(Lineage.OriginSection, id, null);
+        return id[..colon] switch
+        {
+            CredentialIds.Password => revision.And(PasswordRow.Section, id[colon..], null),
+            CredentialIds.Login => revision.And(AccountBook.LoginSection, id[colon..], null),
+            CredentialIds.AccessKey => revision.AndRow(AccessKeyVerbs.Rows + id[colon..], null),
+            CredentialIds.Console => ConsoleSession
+                .In(instance)
+                .Where(row => ConsoleSession.CredentialOf(row.Id) == id && !row.Session.IsLoggedOut)
+                .Aggregate(revision, (all, row) =>
+                    all.And(ConsoleSession.Section, row.Id, row.Session.LogOut(now).Write())
+                ),
+            _ => revision,
+        };
+    }
+
+    private static bool IsOfAccount(string id) =>
+        id.StartsWith(CredentialIds.Account, StringComparison.Ordinal)
+        || id.StartsWith(CredentialIds.SingleSignOn, StringComparison.Ordinal);
+}

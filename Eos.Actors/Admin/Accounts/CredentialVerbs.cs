@@ -1,0 +1,172 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`user credentials|revoke|logout`. Users manage their own; root and sudoers those of everybody.</summary>
+internal static class CredentialVerbs
+{
+    /// <summary>Each leaves a row until all credentials of its user are revoked.</summary>
+    private const int MaxRevoked = 500;
+
+    /// <param name="Expires">Seconds since 1970, as <paramref name="Created"/>. 0: not known, or never.</param>
+    internal sealed record Credential(string Id, long Created, long Expires, string Label);
+
+    public static readonly AdminVerb[] All =
+    [
+        new("user", "credentials", AdminRight.Everybody, f =>
+            ForUser(f, f.Word(0), (_, all) => Rows(all.Select(RecordOf)))
+        ),
+        new("user", "revoke", AdminRight.Everybody, f =>
+            f.RequireAccounts() ?? ForUser(f, f.Word(0), (uid, all) => Revoke(f, uid, all))
+        ),
+        new("user", "logout", AdminRight.Everybody, LogOut),
+    ];
+
+    /// <summary>Reads all credentials of a user that count now.</summary>
+    public static AdminVerdict Read(AdminFacts f, uint uid, Func<ImmutableArray<Credential>, AdminVerdict> decide) =>
+        Look(AccessKeyVerbs.Rows, keys =>
+            Look(IssuedToken.RowsOf(uid), tokens =>
+                decide([
+                    .. OfAccount(f.Users.Accounts.User(uid)),
+                    .. Stored(f, uid),
+                    .. from key in keys.Select(AccessKeyVerbs.AccessKey.Parse)
+                    where key.Uid == uid
+                    select new Credential(
+                        CredentialIds.AccessKey + key.Id,
+                        key.Made,
+                        key.Scope.Expires,
+                        $"{key.Scope with { Expires = 0 }}"
+                    ),
+                    .. from token in tokens.Select(IssuedToken.Parse)
+                    where
+                        token.Expires > f.Now.Seconds
+                        && Lineage.Validate(token.Lineage, f.Instance) is var error
+                        && (error is null || error == Lineage.Disabled)
+                    select new Credential(token.Id, token.Created, token.Expires, token.Label),
+                ])
+            )
+        );
+
+    /// <summary>The change that ends all credentials of a user, the password and the invitation included.</summary>
+    public static Revision RevokeAll(InstanceState now, uint uid, IEnumerable<Credential> all, Instant time)
+    {
+        var revision = CredentialRules.RevokeAll(now, uid, all.Select(one => one.Id), time);
+        return AccountBook.Of(now).User(uid) is { } user
+            ? AccountBook.Store(revision, user.WithoutCredentials())
+            : revision;
+    }
+
+    private static AdminVerdict ForUser(
+        AdminFacts f,
+        string name,
+        Func<uint, ImmutableArray<Credential>, AdminVerdict> decide
+    )
+    {
+        if (!f.Who.IsLoggedIn)
+            return Refuse(
+                Errno.NotPermitted,
+                "credentials are managed after a login, and not with a token or a password"
+            );
+        if ((name.Length > 0 ? f.Users.Uid(name) : f.Who.Uid) is not { } uid)
+            return Refuse(Errno.NoEntry, $"no such user: '{name}'");
+        return uid == f.Who.Uid || f.Who.IsSudoer
+            ? Read(f, uid, all => decide(uid, all))
+            : Refuse(Errno.NotPermitted, "only root and sudoers manage the credentials of others");
+    }
+
+    private static IEnumerable<Credential> OfAccount(Account? user)
+    {
+        if (user is { PasswordHash.Length: > 0 })
+            yield return new(user.PasswordId(), 0, 0, "the chosen password");
+        if (user is { Subject.Length: > 0 })
+            yield return new(user.SubjectId(), 0, 0, PlainText.OneLine(user.Subject));
+    }
+
+    private static IEnumerable<Credential> Stored(AdminFacts f, uint uid) =>
+        [
+            .. from row in f.Users.Accounts.Logins
+            where row.Value.Uid == uid && row.Value.Expires > f.Now.Seconds
+            orderby row.Value.Created
+            select new Credential(CredentialIds.Login + row.Key, row.Value.Created, row.Value.Expires, row.Value.Label),
+            .. ConsoleSession
+                .In(f.Instance)
+                .Where(row => row.Session.Uid == uid && !row.Session.IsLoggedOut && row.Session.Ends > f.Now.Seconds)
+                .Select(row => new Credential(ConsoleSession.CredentialOf(row.Id), 0, row.Session.Ends, "browser"))
+                .DistinctBy(one => one.Id),
+            .. from one in PasswordVerbs.RowsOf(f.Instance)
+            let id = CredentialIds.Password + one.Id
+            where
+                one.Row.Uid == uid
+                && Lineage.Validate(Lineage.OfStored(id, uid, f.Instance), f.Instance) != Lineage.Revoked
+            select new Credential(id, one.Row.Made, 0, one.Row.Label),
+        ];
+
+    private static AdminVerdict Revoke(AdminFacts f, uint uid, ImmutableArray<Credential> all)
+    {
+        var (name, id) = (f.Users.User(uid), f.Option("id"));
+        if (f.Has("all") == f.Has("id"))
+            return Refuse(Errno.Invalid, "name one credential with --id, or all with --all");
+        if (f.Has("all"))
+            return Change(
+                now => RevokeAll(now, uid, all, f.Now) with { Note = $"revoke all credentials of {name}" },
+                $"success: revoked all credentials of {name}"
+            );
+        return Change(RevokeOne, $"success: revoked {id}, and all that was made with it");
+
+        Revision RevokeOne(InstanceState now)
+        {
+            if (!all.Any(one => one.Id == id))
+                return Revision.Refuse(Errno.NoEntry, $"{name} has no credential '{id}'");
+            if (CredentialRules.RevokedOf(now, uid).Count() >= MaxRevoked)
+                return Revision.Refuse(
+                    Errno.QuotaExceeded,
+                    $"{MaxRevoked} credentials of {name} are revoked: use --all"
+                );
+            var revision = CredentialRules.Revoke(now, uid, id, f.Now) with { Note = $"revoke {id} of {name}" };
+            return AccountBook.Of(now).User(uid) switch
+            {
+                { } user when id == user.PasswordId() => AccountBook.Store(revision, user with { PasswordHash = "" }),
+                { } user when id == user.SubjectId() => AccountBook.Store(
+                    revision,
+                    user with
+                    {
+                        Subject = "",
+                        Email = "",
+                    }
+                ),
+                _ => revision,
+            };
+        }
+    }
+
+    /// <summary>Ends the stored login that asks. Keys and tokens that were made with it stay.</summary>
+    private static AdminVerdict LogOut(AdminFacts f)
+    {
+        var id = CredentialIds.Login + LoginText.IdOf(f.Request.Head.Claim.Token);
+        return f.Who.Proof == Proof.Login
+            ? Change(
+                now => CredentialRules.Drop(Revision.None with { Note = $"log out {id}" }, now, id, f.Now),
+                "success: logged out"
+            )
+            : Refuse(Errno.Invalid, "this is no login of 'eos login'");
+    }
+
+    private static AdminRecord RecordOf(Credential one) =>
+        AdminRecord
+            .Empty.Add("id", one.Id)
+            .Add("created", DateOf(one.Created))
+            .Add("expires", DateOf(one.Expires))
+            .Add("label", one.Label);
+
+    private static string DateOf(long seconds) =>
+        seconds == 0 ? "-" : InstanceRows.Date(Instant.Epoch + TimeSpan.FromSeconds(seconds), "yyyy-MM-dd");
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// The record of a token, by which it is listed and revoked. It lies beside the configuration, so that issuing a token
+/// changes nothing that all nodes read.
+/// </summary>
+internal sealed record IssuedToken(string Row, string Id, long Created, long Expires, string Lineage, string Label)
+{
+    /// <summary>Of more tokens of a user, those that expire first are not listed.</summary>
+    private const int MaxListed = 1000;
+
+    private const int MaxLabel = 200;
+
+    public static string RowsOf(uint uid) => $"issued-token/{uid}/";
+
+    public static string IdOf(EosToken token) => CredentialIds.Token + Passwords.DigestOf(token.Voucher)[..12];
+
+    public static IssuedToken Parse(KeyValuePair<string, string> row)
+    {
+        var fields = row.Value.Split('\n', 4);
+        return new(
+            row.Key,
+            row.Key[(row.Key.LastIndexOf('/') + 1)..],
+            long.Parse(fields[0], CultureInfo.InvariantCulture),
+            long.Parse(fields[1], CultureInfo.InvariantCulture),
+            fields[2],
+            fields[3]
+        );
+    }
+
+    /// <summary>Stores the record, and drops those of expired tokens.</summary>
+    /// <returns>False: the metadata store does not answer.</returns>
+    public static async Task<bool> RecordAsync(IOperationContext context, uint uid, EosToken token, Instant now)
+    {
+        if (
+            await context.AskInstanceAsync(new InstanceProtocol.ReadRows(RowsOf(uid))) is not InstanceProtocol.Rows rows
+        )
+            return false;
+        var label = PlainText.OneLine($"{token.Permission} {string.Join(' ', token.Paths)}");
+        label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
+        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage}\n{label}";
+        var change = rows
+            .Values.Select(Parse)
+            .OrderByDescending(other => other.Expires)
+            .Where((other, index) => other.Expires <= now.Seconds || index >= MaxListed - 1)
+            .Aggregate(Revision.None.AndRow(RowsOf(uid) + IdOf(token), text), (all, old) => all.AndRow(old.Row, null));
+        return await context.AskInstanceAsync(new InstanceProtocol.WriteRows(change.Rows))
+            is InstanceProtocol.RowWritten;
+    }
+}

@@ -1,0 +1,220 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// `login hash|accept|change|bind|begin`: what a node's HTTP endpoint asks on its own account while a user logs in. The
+/// endpoint computes slow hashes and talks to the identity provider. Each answer names the user and the credential
+/// that `login begin` derives a session or a stored login from.
+/// </summary>
+internal static class LoginVerbs
+{
+    public const string WrongPassword = "the user or the password is wrong";
+
+    private const int MaxLogins = 50,
+        MaxLabel = 100;
+
+    public static readonly AdminVerb[] All =
+    [
+        new("login", "hash", AdminRight.Root, f =>
+            Rows(
+                f.Users.Accounts.User(f.Word(0)) is { PasswordHash.Length: > 0 } user
+                    ? [RecordOf(user, user.PasswordId()).Add("hash", user.PasswordHash)]
+                    : []
+            )
+        ),
+        new("login", "accept", AdminRight.Root, f => Run(facts => Accept(f, facts))),
+        new("login", "change", AdminRight.Root, f =>
+            Run(facts =>
+                SetPassword(f, facts, now =>
+                    AccountBook.Of(now).User(f.Word(0)) is { } user && user.PasswordId() == f.Option("credential")
+                        ? user
+                        : null
+                )
+            )
+        ),
+        new("login", "bind", AdminRight.Root, f => Run(facts => Bind(f, facts))),
+        new("login", "begin", AdminRight.Root, f => Change(now => Begin(f, now))),
+    ];
+
+    private static AccountOperation Accept(AdminFacts f, OperationFacts facts) =>
+        SetPassword(f, facts, now =>
+            facts.SigningKeys() is { } keys
+                ? InvitationCode.Open(f.Option("code"), AccountBook.Of(now), keys, f.Now)
+                : null
+        );
+
+    /// <summary>A new password logs the user out everywhere. Keys and tokens stay until they are revoked.</summary>
+    private static AccountOperation SetPassword(
+        AdminFacts f,
+        OperationFacts facts,
+        Func<InstanceState, Account?> find
+    ) =>
+        Storing(
+            f,
+            facts,
+            now =>
+            {
+                if (find(now) is not { } user)
+                    return f.Has("code")
+                        ? Revision.Refuse(
+                            Errno.KeyExpired,
+                            "this invitation was used, or has expired: ask for a new one"
+                        )
+                        : Revision.Refuse(Errno.AccessDenied, WrongPassword);
+                if (user.IsDisabled)
+                    return Revision.Refuse(Lineage.Disabled.Why, Lineage.Disabled.Text);
+                var changed = user with { PasswordHash = f.Option("hash"), Invitation = "" };
+                var revision = AccountBook.Store(
+                    Revision.None with
+                    {
+                        Note = $"{user.Name} has chosen a password",
+                    },
+                    changed
+                );
+                return DerivedFrom(now, user.PasswordId())
+                    .Aggregate(revision, (all, row) =>
+                        IsSession(row.Key)
+                            ? CredentialRules.Drop(all, now, row.Key, f.Now)
+                            : CredentialRules.Record(
+                                all,
+                                row.Key,
+                                row.Value.Replace(user.PasswordId(), changed.PasswordId())
+                            )
+                    );
+            },
+            user => user.PasswordHash == f.Option("hash") ? user.PasswordId() : null
+        );
+
+    private static IEnumerable<KeyValuePair<string, string>> DerivedFrom(InstanceState now, string id) =>
+        now.Section(Lineage.OriginSection).Where(row => Lineage.Ids(row.Value).Contains(id));
+
+    private static bool IsSession(string id) =>
+        id.StartsWith(CredentialIds.Login, StringComparison.Ordinal)
+        || id.StartsWith(CredentialIds.Console, StringComparison.Ordinal);
+
+    /// <summary>
+    /// Finds the user of a `subject`. The first sign-on binds it to the user of an invitation's `code`, or of a
+    /// verified `email`.
+    /// </summary>
+    private static AccountOperation Bind(AdminFacts f, OperationFacts facts)
+    {
+        var (subject, email) = (f.Option("subject"), f.Option("email").ToLowerInvariant());
+        return Storing(f, facts, Revise, user => user.Subject == subject ? user.SubjectId() : null);
+
+        Revision Revise(InstanceState now)
+        {
+            var book = AccountBook.Of(now);
+            if (book.Users.Any(one => one.Subject == subject))
+                return Revision.None;
+            var user = facts.SigningKeys() is { } keys
+                ? InvitationCode.Open(f.Option("code"), book, keys, f.Now)
+                : null;
+            user ??= book.Users.FirstOrDefault(one =>
+                email.Length > 0 && one.Email == email && one.Subject.Length == 0
+            );
+            return user is null
+                ? Revision.Refuse(
+                    Errno.AccessDenied,
+                    "no user of this instance has this identity: ask for an invitation"
+                )
+                : AccountBook.Store(
+                    Revision.None with
+                    {
+                        Note = $"{user.Name} uses single sign-on",
+                    },
+                    user with
+                    {
+                        Subject = subject,
+                        BoundAt = f.Now.Nanoseconds,
+                        Invitation = "",
+                    }
+                );
+        }
+    }
+
+    /// <param name="credentialOf">Gives the id of the credential that was shown, for its user alone.</param>
+    private static AccountOperation Storing(
+        AdminFacts f,
+        OperationFacts facts,
+        Func<InstanceState, Revision> revise,
+        Func<Account, string?> credentialOf
+    ) =>
+        new(f, facts)
+        {
+            Revise = (now, _) => revise(now),
+            Describe = (now, lines) =>
+                new Report(
+                    f.Request.Head.Op,
+                    [
+                        .. from user in AccountBook.Of(now).Users
+                        let id = credentialOf(user)
+                        where id is not null
+                        select RecordOf(user, id),
+                    ],
+                    lines
+                ),
+        };
+
+    /// <summary>
+    /// Options: the `credential`, the `id` and `digest` of the new one, `host`, and `console` or `label`.
+    /// </summary>
+    private static Revision Begin(AdminFacts f, InstanceState now)
+    {
+        var (credential, id, book) = (f.Option("credential"), f.Option("id"), AccountBook.Of(now));
+        if (book.User(f.Word(0)) is not { } user || (credential != user.PasswordId() && credential != user.SubjectId()))
+            return Revision.Refuse(Errno.AccessDenied, WrongPassword);
+        if (user.IsDisabled)
+            return Revision.Refuse(Lineage.Disabled.Why, Lineage.Disabled.Text);
+        var origin = Lineage.Join(Lineage.OfUser(user.Uid, now), credential);
+        var note = $"{user.Name} has logged in from {f.Option("host")}";
+        if (f.Has("console"))
+        {
+            var session = new ConsoleSession(
+                user.Uid,
+                user.Gid,
+                f.Now.Seconds + ConsoleSession.LifeSeconds,
+                f.Option("digest")
+            );
+            return ConsoleVerbs.Begin(now, id, session, origin, f.Now) with { Note = $"console: {note}" };
+        }
+
+        var unused = book
+            .Logins.Where(row => row.Value.Uid == user.Uid)
+            .OrderByDescending(row => row.Value.Expires)
+            .Skip(MaxLogins - 1);
+        var revision = book
+            .Logins.Where(row => row.Value.Expires <= f.Now.Seconds)
+            .Concat(unused)
+            .Aggregate(Revision.None with { Note = note }, (all, row) =>
+                CredentialRules.Drop(all, now, CredentialIds.Login + row.Key, f.Now)
+            );
+        var label = string.Concat(PlainText.OneLine(f.Option("label")).EnumerateRunes().Take(MaxLabel));
+        var login = new StoredLogin(
+            user.Uid,
+            user.Gid,
+            f.Option("digest"),
+            f.Now.Seconds,
+            f.Now.Seconds + StoredLogin.LifeSeconds,
+            label
+        );
+        return CredentialRules.Record(AccountBook.Store(revision, id, login), CredentialIds.Login + id, origin);
+    }
+
+    private static AdminRecord RecordOf(Account user, string credential) =>
+        AdminRecord
+            .Empty.Add("name", user.Name)
+            .Add("uid", user.Uid)
+            .Add("gid", user.Gid)
+            .Add("home", user.Home)
+            .Add("credential", credential);
+}

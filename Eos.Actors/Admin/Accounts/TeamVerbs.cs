@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`team add|ls|join|leave|rm`: the groups that the instance stores.</summary>
+internal static class TeamVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        UserVerbs.Managing("team", "add", f =>
+            UserVerbs.ValidateName(f.Word(0)) ?? WithMembers(f, members => Add(f, members))
+        ),
+        UserVerbs.Managing("team", "join", f =>
+            WithMembers(f, members => Update(f, team => team with { Members = [.. team.Members.Union(members)] }))
+        ),
+        UserVerbs.Managing("team", "leave", f =>
+            WithMembers(f, members => Update(f, team => team with { Members = team.Members.RemoveRange(members) }))
+        ),
+        UserVerbs.Managing("team", "rm", f => Update(f, team => team with { Members = [], IsRemoved = true })),
+        UserVerbs.Reading("team", "ls", f => Rows(f.Users.Accounts.Teams.Select(team => RecordOf(f, team)))),
+    ];
+
+    private static AdminVerdict WithMembers(AdminFacts f, Func<ImmutableArray<uint>, AdminVerdict> decide)
+    {
+        var names = f
+            .Request.Arguments.Skip(1)
+            .SelectMany(list => list.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries))
+            .ToList();
+        return names.Find(name => f.Users.Uid(name) is null or VirtualIdentity.NobodyId) is { } unknown
+            ? Refuse(Errno.NoEntry, $"no such user: '{unknown}'")
+            : decide([.. names.Select(name => f.Users.Uid(name)!.Value).Distinct()]);
+    }
+
+    private static AdminVerdict Add(AdminFacts f, ImmutableArray<uint> members)
+    {
+        var name = f.Word(0);
+        return Run(facts => new AccountOperation(f, facts)
+        {
+            Directory = f.Has("directory") ? f.Option("directory") : $"/eos/{f.Settings.Instance}/teams/{name}",
+            OwnerIn = now => AccountBook.Of(now).Team(name) is { } team ? new Owner(0, team.Gid) : null,
+            Exists = f.Users.Accounts.Team(name) is not null,
+            Revise = (now, path) => Create(f, AccountBook.Of(now), members, path),
+            Describe = (now, lines) =>
+                new Report(f.Request.Head.Op, [RecordOf(f, AccountBook.Of(now).Team(name)!)], lines),
+        });
+    }
+
+    private static Revision Create(AdminFacts f, AccountBook book, ImmutableArray<uint> members, string directory)
+    {
+        var name = f.Word(0);
+        if (book.Team(name) is not null)
+            return Revision.None;
+        if (book.User(name) is not null || f.Users.Gid(name) is not null)
+            return Revision.Refuse(Errno.Exists, $"{name} is a user, or a group of the system");
+        if (UserVerbs.RefuseUsedName(f, book) is { } used)
+            return used;
+        if (book.Count >= UserVerbs.MaxAccounts)
+            return Revision.Refuse(
+                Errno.QuotaExceeded,
+                $"an instance has {UserVerbs.MaxAccounts} users and teams at most"
+            );
+        var team = new Team(name, book.NextId(f.Users.IsSystemId), members) { Directory = directory };
+        return AccountBook.Store(Revision.None with { Note = $"add team {name}, gid {team.Gid}" }, team);
+    }
+
+    private static AdminVerdict Update(AdminFacts f, Func<Team, Team> change)
+    {
+        var note = $"team {f.Request.Verb} {string.Join(' ', f.Request.Arguments)}";
+        return Change(
+            now =>
+                AccountBook.Of(now).Team(f.Word(0)) is { } team
+                    ? AccountBook.Store(Revision.None with { Note = note }, change(team))
+                    : Revision.Refuse(
+                        Errno.NoEntry,
+                        $"the instance has no team '{f.Word(0)}': 'eos team ls' lists them"
+                    ),
+            $"success: {note}"
+        );
+    }
+
+    private static AdminRecord RecordOf(AdminFacts f, Team team) =>
+        AdminRecord
+            .Empty.Add("name", team.Name)
+            .Add("gid", team.Gid)
+            .Add("members", string.Join(',', team.Members.Select(f.Users.User)))
+            .Add("directory", team.Directory);
+}

@@ -1,0 +1,273 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`user add|ls|show|invite|disable|enable|rm|names`: the users that the instance stores.</summary>
+internal static class UserVerbs
+{
+    /// <summary>Users and teams together. Every node holds them in memory.</summary>
+    public const int MaxAccounts = 5_000;
+
+    private const int MaxName = 32,
+        MaxEmail = 254;
+
+    /// <summary>The ids up to this one have rights of their own.</summary>
+    private const uint LastReservedUid = VirtualIdentity.NobodyId;
+
+    public static readonly AdminVerb[] All =
+    [
+        Managing("user", "add", Add),
+        Managing("user", "invite", f => WithUser(f, user => Invite(f, user))),
+        Managing("user", "disable", f => Update(f, user => user with { IsDisabled = true })),
+        Managing("user", "enable", f => Update(f, user => user with { IsDisabled = false })),
+        Managing("user", "rm", f =>
+            WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
+        ),
+        Reading("user", "ls", f => Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user)))),
+        Reading("user", "show", f => WithUser(f, user => Show(f, user))),
+        Reading("user", "names", Names),
+    ];
+
+    /// <summary>An invitation takes an account over, so administrators who are no sudoers manage none.</summary>
+    public static AdminVerb Managing(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
+        new(noun, verb, AdminRight.Administrator, f =>
+            f.Who.IsSudoer && f.Who.IsLoggedIn
+                ? f.RequireAccounts() ?? decide(f)
+                : Refuse(Errno.NotPermitted, $"{noun} {verb}: this needs the login of root or of a sudoer")
+        );
+
+    public static AdminVerb Reading(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
+        new(noun, verb, AdminRight.Everybody, f =>
+            f.Who.Uid == VirtualIdentity.NobodyId
+                ? Refuse(Errno.NotPermitted, $"{noun} {verb}: this needs a login")
+                : decide(f)
+        );
+
+    /// <summary>Null: it may name a user or a team.</summary>
+    public static AdminVerdict? ValidateName(string name) =>
+        name.Length is > 0 and <= MaxName
+        && char.IsAsciiLetterLower(name[0])
+        && name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '.' or '-' or '_')
+        && name is not ("root" or "nobody")
+            ? null
+            : Refuse(
+                Errno.Invalid,
+                $"'{PlainText.OneLine(name)}' is no name: up to {MaxName} of a-z, 0-9, '.', '-' and '_', "
+                    + "a letter first, and neither root nor nobody"
+            );
+
+    /// <summary>
+    /// Policies and mapping rules name users and teams, so a namesake would get the rights of a removed one.
+    /// </summary>
+    public static Revision? RefuseUsedName(AdminFacts f, AccountBook book) =>
+        book.WasUsed(f.Word(0)) && !f.Has("reuse-name")
+            ? Revision.Refuse(
+                Errno.Exists,
+                $"{f.Word(0)} was removed: check the bucket policies, egroup rules and mappings that have "
+                    + "this name, then add --reuse-name"
+            )
+            : null;
+
+    private static AdminVerdict Add(AdminFacts f)
+    {
+        var name = f.Word(0);
+        var uid = f.Has("uid") ? f.Users.Uid(f.Option("uid")) : f.Users.Uid(name);
+        if ((ValidateName(name) ?? ValidateEmail(f, name)) is { } invalid)
+            return invalid;
+        if (uid <= LastReservedUid || uid >= 1 << 30 || (uid is null && f.Has("uid")))
+            return Refuse(Errno.Invalid, $"a user's uid lies between {LastReservedUid + 1} and {(1 << 30) - 1}");
+        if (uid is { } given && (f.Users.Uid(name) ?? given) != given)
+            return Refuse(Errno.Exists, $"{name} has uid {f.Users.Uid(name)}");
+
+        var home = f.Has("home") ? f.Option("home") : $"/eos/{f.Settings.Instance}/home/{name}";
+        return Run(facts => new AccountOperation(f, facts)
+        {
+            Directory = home,
+            OwnerIn = now =>
+                AccountBook.Of(now).User(name) is { } user ? new Owner(user.Uid, user.Gid)
+                : uid is { } id ? new Owner(id, 0)
+                : null,
+            Exists = f.Users.Accounts.User(name) is not null,
+            Revise = (now, path) => Create(f, now, uid, path),
+            Describe = (now, lines) => Invited(f, facts, AccountBook.Of(now).User(name)!, lines),
+        });
+    }
+
+    private static Revision Create(AdminFacts f, InstanceState now, uint? wanted, string home)
+    {
+        var (name, book) = (f.Word(0), AccountBook.Of(now));
+        if (book.User(name) is not null)
+            return Revision.None;
+        if (book.Team(name) is not null)
+            return Revision.Refuse(Errno.Exists, $"{name} is a team");
+        if (RefuseUsedName(f, book) is { } used)
+            return used;
+        if (book.Count >= MaxAccounts)
+            return Revision.Refuse(Errno.QuotaExceeded, $"an instance has {MaxAccounts} users and teams at most");
+        var uid = wanted ?? book.NextId(f.Users.IsSystemId);
+        if (book.User(uid) is { IsRemoved: false } other)
+            return Revision.Refuse(Errno.Exists, $"uid {uid} belongs to {other.Name}");
+
+        var gid = book.User(uid)?.Gid ?? (wanted is null ? uid : f.Users.PrimaryGroupOf(uid));
+        var user = new Account(name, uid, gid)
+        {
+            Home = home,
+            HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null,
+            Email = f.Option("email").ToLowerInvariant(),
+        };
+        var revision = AccountBook.Store(
+            Revision.None with
+            {
+                Note = $"add user {name}, uid {uid}",
+            },
+            WithInvitation(f, user)
+        );
+        return f.Has("admin") ? revision.And(VidBook.Section, $"{uid}:root", "true") : revision;
+    }
+
+    private static AdminVerdict? ValidateEmail(AdminFacts f, string name)
+    {
+        var email = f.Option("email").ToLowerInvariant();
+        if (email.Length == 0)
+            return null;
+        if (
+            email.Length > MaxEmail
+            || !email.Contains('@')
+            || email.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
+        )
+            return Refuse(Errno.Invalid, "--email takes an email address");
+        return f.Users.Accounts.Users.FirstOrDefault(user => user.Email == email && user.Name != name) is { } other
+            ? Refuse(Errno.Exists, $"{email} belongs to {other.Name}")
+            : null;
+    }
+
+    private static Account WithInvitation(AdminFacts f, Account user) =>
+        user with
+        {
+            Invitation = $"{f.Request.Head.Op}",
+            InvitationExpires = f.Now.Seconds + InvitationCode.LifeSeconds,
+        };
+
+    /// <summary>A new invitation replaces the open one, and the password when it is accepted.</summary>
+    private static AdminVerdict Invite(AdminFacts f, Account user) =>
+        ValidateEmail(f, user.Name)
+        ?? Run(facts => new AccountOperation(f, facts)
+        {
+            Revise = (now, _) =>
+                Revise(f, now, one =>
+                    WithInvitation(
+                        f,
+                        f.Has("email") ? one with { Email = f.Option("email").ToLowerInvariant(), Subject = "" } : one
+                    )
+                ),
+            Describe = (now, lines) => Invited(f, facts, AccountBook.Of(now).User(user.Uid)!, lines),
+        });
+
+    /// <summary>The user with the code of the invitation, then the nodes, whose consoles accept it.</summary>
+    private static Report Invited(AdminFacts f, OperationFacts facts, Account user, ImmutableArray<string> lines)
+    {
+        var code =
+            user.Invitation.Length > 0 && facts.SigningKeys() is { } keys ? InvitationCode.Of(user, keys.Current) : "";
+        return new Report(
+            f.Request.Head.Op,
+            [RecordOf(f, user).Add("code", code), .. ConsoleVerbs.NodesOf(facts)],
+            lines
+        );
+    }
+
+    private static AdminVerdict Update(AdminFacts f, Func<Account, Account> change) =>
+        Change(now => Revise(f, now, change), $"success: {f.Request.Verb}d user {f.Word(0)}");
+
+    private static Revision Revise(AdminFacts f, InstanceState now, Func<Account, Account> change) =>
+        AccountBook.Of(now).User(f.Word(0)) is { } user
+            ? AccountBook.Store(Revision.None with { Note = $"{f.Request.Verb} user {user.Name}" }, change(user))
+            : Revision.Refuse(Errno.NoEntry, Missing(f));
+
+    private static AdminVerdict Remove(AdminFacts f, Account user, ImmutableArray<CredentialVerbs.Credential> all) =>
+        Change(
+            now =>
+            {
+                var revision = AccountBook
+                    .Of(now)
+                    .Teams.Where(team => team.Members.Contains(user.Uid))
+                    .Aggregate(
+                        CredentialVerbs
+                            .RevokeAll(now, user.Uid, all, f.Now)
+                            .And(VidBook.Section, $"{user.Uid}:root", null),
+                        (others, team) =>
+                            AccountBook.Store(others, team with { Members = team.Members.Remove(user.Uid) })
+                    );
+                return AccountBook.Store(
+                    revision with
+                    {
+                        Note = $"remove user {user.Name}",
+                    },
+                    user.WithoutCredentials() with
+                    {
+                        IsRemoved = true,
+                    }
+                );
+            },
+            $"success: removed user {user.Name}; {user.Home} stays, and belongs to uid {user.Uid}"
+        );
+
+    private static AdminVerdict Show(AdminFacts f, Account user)
+    {
+        var record = RecordOf(f, user).Add("gid", user.Gid);
+        if (f.Who.IsSudoer || f.Who.Uid == user.Uid)
+            record = record.Add("email", user.Email);
+        return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -7} {pair.Value}".TrimEnd()));
+    }
+
+    /// <summary>What clients need to show names for numbers.</summary>
+    private static AdminVerdict Names(AdminFacts f) =>
+        Rows(
+            f.Users.Accounts.Users.Select(user =>
+                    AdminRecord
+                        .Empty.Add("name", user.Name)
+                        .Add("uid", user.Uid)
+                        .Add("gid", user.Gid)
+                        .Add("group", f.Users.Group(user.Gid))
+                )
+                .Concat(
+                    f.Users.Accounts.Teams.Select(team =>
+                        AdminRecord.Empty.Add("gid", team.Gid).Add("group", team.Name)
+                    )
+                )
+        );
+
+    private static AdminVerdict WithUser(AdminFacts f, Func<Account, AdminVerdict> decide) =>
+        (
+            f.Word(0).Length == 0 && f.Request.Verb == "show"
+                ? f.Users.Accounts.User(f.Who.Uid)
+                : f.Users.Accounts.User(f.Word(0))
+        )
+            is { } user
+            ? decide(user)
+            : Refuse(Errno.NoEntry, Missing(f));
+
+    private static string Missing(AdminFacts f) =>
+        $"the instance has no user '{(f.Word(0).Length > 0 ? f.Word(0) : f.Who.Name)}': 'eos user ls' lists them";
+
+    private static AdminRecord RecordOf(AdminFacts f, Account user) =>
+        AdminRecord
+            .Empty.Add("name", user.Name)
+            .Add("uid", user.Uid)
+            .Add(
+                "state",
+                user.IsDisabled ? "disabled"
+                    : user is { PasswordHash: "", Subject: "" } ? "invited"
+                    : "active"
+            )
+            .Add("teams", string.Join(',', f.Users.Accounts.TeamsOf(user.Uid).Select(f.Users.Group)))
+            .Add("home", user.Home);
+}

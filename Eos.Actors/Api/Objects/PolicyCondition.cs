@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>
+/// One test of a statement: an operator, a key of the request's context, and values of which one must fit.
+/// </summary>
+/// <param name="Operator">Without `Not`, `IfExists` and a set prefix.</param>
+/// <param name="Key">In lower case, but for the name of a tag.</param>
+internal sealed record PolicyCondition(string Operator, string Key, ImmutableArray<string> Values)
+{
+    public const string ExistingTag = "s3:existingobjecttag/",
+        RequestTag = "s3:requestobjecttag/",
+        SourceIp = "aws:sourceip";
+
+    /// <summary>The keys that requests of every protocol have.</summary>
+    private static readonly string[] Common =
+    [
+        SourceIp,
+        "aws:currenttime",
+        "aws:epochtime",
+        "aws:userid",
+        "aws:username",
+        "s3:prefix",
+    ];
+
+    private static readonly string[] OfS3 =
+    [
+        "aws:securetransport",
+        "aws:referer",
+        "aws:useragent",
+        "s3:delimiter",
+        "s3:max-keys",
+        "s3:versionid",
+    ];
+
+    public bool IsNegated { get; init; }
+
+    /// <summary>It holds for a request that lacks the key.</summary>
+    public bool IfExists { get; init; }
+
+    /// <summary>It limits a statement to certain users or networks.</summary>
+    public bool NamesCallers => !IsNegated && !IfExists && Key is SourceIp or "aws:userid" or "aws:username";
+
+    /// <summary>What the context of every request has.</summary>
+    public static ImmutableSortedDictionary<string, string> ContextOf(string host, Instant now) =>
+        ImmutableSortedDictionary
+            .Create<string, string>(StringComparer.Ordinal)
+            .Add(SourceIp, host)
+            .Add("aws:currenttime", $"{now.Seconds}")
+            .Add("aws:epochtime", $"{now.Seconds}");
+
+    /// <exception cref="EosException">The operator or the key is not known, or a value does not suit the
+    /// operator.</exception>
+    public static PolicyCondition Parse(string name, string key, ImmutableArray<string> values)
+    {
+        var slash = key.IndexOf('/') is >= 0 and var at ? at : key.Length;
+        key = key[..slash].ToLowerInvariant() + key[slash..];
+        if (
+            !Common.Contains(key)
+            && !OfS3.Contains(key)
+            && !new[] { ExistingTag, RequestTag, "s3:x-amz-" }.Any(start =>
+                key.StartsWith(start, StringComparison.Ordinal)
+            )
+        )
+            throw PolicyParser.Malformed($"the condition key '{key}' is not supported");
+
+        // Every key has one value, so a set operator only says what becomes of a request without it.
+        var plain = name.Replace("ForAnyValue:", "").Replace("ForAllValues:", "").Replace("IfExists", "");
+        var test = new PolicyCondition(plain.Replace("Not", ""), key, values)
+        {
+            IsNegated = plain.Contains("Not", StringComparison.Ordinal),
+            IfExists =
+                name.EndsWith("IfExists", StringComparison.Ordinal)
+                || name.StartsWith("ForAllValues:", StringComparison.Ordinal),
+        };
+        return values.FirstOrDefault(value => test.Compare(value, "") is null) is { } wrong
+            ? throw PolicyParser.Malformed($"'{name}' is no known operator, or does not take '{wrong}'")
+            : test;
+    }
+
+    public bool Holds(PolicyRequest request)
+    {
+        if (request.IsForeign && !Common.Contains(Key))
+            return false;
+        var isSet = request.Context.TryGetValue(Key, out var actual);
+        if (Operator == "Null")
+            return Values.Any(value => bool.Parse(value) != isSet);
+        return isSet
+            ? Values.Any(value => Compare(PolicyPattern.Expand(value, request.Context), actual!) == true) != IsNegated
+            : IfExists || IsNegated;
+    }
+
+    private static decimal? NumberOf(string text) =>
+        decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static decimal? SecondsOf(string text) =>
+        NumberOf(text)
+        ?? (
+            DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                ? time.ToUnixTimeSeconds()
+                : null
+        );
+
+    private static bool? Order(string relation, decimal? wanted, decimal? actual) =>
+        wanted is null
+            ? null
+            : relation switch
+            {
+                "Equals" => actual == wanted,
+                "LessThan" => actual < wanted,
+                "LessThanEquals" => actual <= wanted,
+                "GreaterThan" => actual > wanted,
+                "GreaterThanEquals" => actual >= wanted,
+                _ => null,
+            };
+
+    private static bool? IsInNetwork(string wanted, string actual) =>
+        NetworkText.Parse(wanted) is { } network
+            ? IPAddress.TryParse(actual, out var address) && network.Contains(address)
+            : null;
+
+    /// <summary>Null: the operator is not known, or the policy's value is none of its type.</summary>
+    private bool? Compare(string wanted, string actual) =>
+        Operator switch
+        {
+            "StringEquals" => actual == wanted,
+            "StringEqualsIgnoreCase" => actual.Equals(wanted, StringComparison.OrdinalIgnoreCase),
+            "StringLike" => PolicyPattern.Fits(wanted, actual),
+            "Bool" or "Null" => bool.TryParse(wanted, out _)
+                ? actual.Equals(wanted, StringComparison.OrdinalIgnoreCase)
+                : null,
+            "IpAddress" => IsInNetwork(wanted, actual),
+            _ when Operator.StartsWith("Numeric", StringComparison.Ordinal) => Order(
+                Operator["Numeric".Length..],
+                NumberOf(wanted),
+                NumberOf(actual)
+            ),
+            _ when Operator.StartsWith("Date", StringComparison.Ordinal) => Order(
+                Operator["Date".Length..],
+                SecondsOf(wanted),
+                SecondsOf(actual)
+            ),
+            _ => null,
+        };
+}

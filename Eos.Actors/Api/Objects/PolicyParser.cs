@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>
+/// Reads the JSON of a bucket policy. What it does not know is an error: an ignored condition would open the bucket.
+/// </summary>
+internal static class PolicyParser
+{
+    private const string ResourcePrefix = "arn:aws:s3:::",
+        PrincipalPrefix = "arn:aws:iam::";
+
+    private static readonly string[] StatementFields =
+    [
+        "Sid",
+        "Effect",
+        "Principal",
+        "NotPrincipal",
+        "Action",
+        "NotAction",
+        "Resource",
+        "NotResource",
+        "Condition",
+    ];
+
+    /// <param name="bucket">The name that its resources must have. Null: that was checked before.</param>
+    /// <exception cref="EosException">EINVAL: it is no policy.</exception>
+    public static BucketPolicy Parse(string json, string? bucket)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(
+                json.TrimStart('\uFEFF'),
+                new() { AllowDuplicateProperties = false }
+            );
+            var root = Fields(document.RootElement, "Version", "Id", "Statement");
+            if (root.TryGetValue("Version", out var version) && $"{version}" is not ("2012-10-17" or "2008-10-17"))
+                throw Malformed("Version is 2012-10-17");
+            return root.TryGetValue("Statement", out var statements)
+                ? new([.. Items(statements).Select(one => StatementOf(Fields(one, StatementFields), bucket))])
+                : throw Malformed("Statement is missing");
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            throw Malformed($"it is no JSON of a policy: {error.Message}");
+        }
+    }
+
+    public static EosException Malformed(string why) => new(Errno.Invalid, $"policy: {why}");
+
+    private static PolicyStatement StatementOf(Dictionary<string, JsonElement> fields, string? bucket)
+    {
+        var effect = fields.TryGetValue("Effect", out var given) ? $"{given}" : "";
+        if (effect is not ("Allow" or "Deny"))
+            throw Malformed("Effect is Allow or Deny");
+        var principals = List("Principal", PrincipalsOf);
+        if (effect == "Allow" && principals.IsNegated)
+            throw Malformed("NotPrincipal goes with Deny only");
+        var conditions = fields.TryGetValue("Condition", out var tests)
+            ? tests
+                .EnumerateObject()
+                .SelectMany(
+                    test => test.Value.EnumerateObject(),
+                    (test, key) => PolicyCondition.Parse(test.Name, key.Name, Texts(key.Value))
+                )
+            : [];
+        return new(
+            effect == "Allow",
+            principals,
+            List("Action", value => Texts(value).Select(ActionOf)),
+            List("Resource", value => Texts(value).SelectMany(text => ResourcesOf(text, bucket))),
+            [.. conditions]
+        );
+
+        PolicyList List(string name, Func<JsonElement, IEnumerable<string>> read) =>
+            fields.ContainsKey(name) != fields.TryGetValue($"Not{name}", out var negated)
+                ? new([.. read(fields.GetValueOrDefault(name, negated))], !fields.ContainsKey(name))
+                : throw Malformed($"a statement has either {name} or Not{name}");
+    }
+
+    private static string ActionOf(string text) =>
+        text == "*" || text.StartsWith("s3:", StringComparison.OrdinalIgnoreCase)
+            ? text
+            : throw Malformed($"'{text}' is no action of S3");
+
+    private static IEnumerable<string> PrincipalsOf(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Object
+            ? Fields(value, "AWS", "CanonicalUser").Values.SelectMany(names => Texts(names)).Select(PrincipalOf)
+            : [$"{value}" == "*" ? "*" : throw Malformed("a principal is \"*\", or has AWS or CanonicalUser")];
+
+    private static string PrincipalOf(string text)
+    {
+        if (!text.StartsWith("arn:", StringComparison.Ordinal))
+            return text == "*" ? text : $"user/{text}";
+        return (
+            text.StartsWith(PrincipalPrefix, StringComparison.Ordinal)
+                ? text[PrincipalPrefix.Length..].Split(':', 2)
+                : []
+        ) switch
+        {
+            [{ Length: > 0 } account, "root"] => $"user/{account}",
+            [_, var name] when name.Split('/') is ["user" or "group", { Length: > 0 }] => name,
+            _ => throw Malformed($"'{text}' is no principal such as {PrincipalPrefix}:user/NAME"),
+        };
+    }
+
+    private static IEnumerable<string> ResourcesOf(string text, string? bucket)
+    {
+        var parts =
+            text == "*" ? ["*"]
+            : text.StartsWith(ResourcePrefix, StringComparison.Ordinal) ? text[ResourcePrefix.Length..].Split('/', 2)
+            : [""];
+        if (parts[0].Length == 0 || (bucket is not null && !PolicyPattern.Fits(parts[0], bucket)))
+            throw Malformed($"'{text}' is no resource of this bucket, such as {ResourcePrefix}{bucket}/*");
+        return parts is [_, var keys] ? [$"/{keys}"]
+            : parts[0].EndsWith('*') ? ["", "/*"]
+            : [""];
+    }
+
+    private static Dictionary<string, JsonElement> Fields(JsonElement element, params string[] known)
+    {
+        var fields = element.EnumerateObject().ToDictionary(field => field.Name, field => field.Value);
+        return fields.Keys.Except(known).FirstOrDefault() is { } unknown
+            ? throw Malformed($"the field '{unknown}' is not supported")
+            : fields;
+    }
+
+    private static IEnumerable<JsonElement> Items(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Array ? value.EnumerateArray() : [value];
+
+    private static ImmutableArray<string> Texts(JsonElement value) =>
+        Items(value).ToList() is [_, ..] items
+        && items.All(item =>
+            item.ValueKind is JsonValueKind.String or JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False
+        )
+            ? [.. items.Select(item => $"{item}")]
+            : throw Malformed("a value is a string, or a list of at least one");
+}

@@ -1,0 +1,43 @@
+using System.ComponentModel;
+
+namespace Eos.Client;
+
+/// <summary>Makes the directories of a copied tree.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class DirectoryCopies
+{
+    private const uint OthersList = 0x5,
+        GroupBits = 0x38,
+        OwnerBits = 0x1c0;
+
+    /// <summary>Whether a directory with this mode is closed to others than its owner and its group.</summary>
+    /// <param name="mode">The permission bits.</param>
+    public static bool IsPrivate(uint mode) => (mode & OthersList) != OthersList;
+
+    /// <summary>
+    /// Makes an empty directory that is no more open than its source. The copy of a public one has the mode of its new
+    /// parent. That of a private one keeps the bits of the group only if it has the same group.
+    /// </summary>
+    /// <param name="client">The client that acts for the user.</param>
+    /// <param name="target">The path of the new directory.</param>
+    /// <param name="mode">The mode of the source.</param>
+    /// <param name="gid">The group of the source, or null if the source is not in this instance.</param>
+    /// <param name="cancel">Cancels the requests.</param>
+    public static async Task CopyDirectoryAsync(
+        this EosClient client,
+        string target,
+        uint mode,
+        uint? gid,
+        CancellationToken cancel
+    )
+    {
+        await client
+            .MakeDirectoryAsync(target, mode: IsPrivate(mode) ? OwnerBits : null, cancel: cancel)
+            .ConfigureAwait(false);
+        if (!IsPrivate(mode) || (mode & GroupBits) == 0 || gid is null)
+            return;
+        var made = (await client.StatAsync(target, cancel).ConfigureAwait(false)).Attributes;
+        if (made.Owner.Gid == gid)
+            await client.ChangeModeAsync(target, OwnerBits | (mode & GroupBits), cancel).ConfigureAwait(false);
+    }
+}

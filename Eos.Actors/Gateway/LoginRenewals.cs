@@ -1,0 +1,45 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+
+namespace Eos.Gateway;
+
+/// <summary>Extends a stored login that is in use, at most once a day. Mutable; belongs to one gateway.</summary>
+internal sealed class LoginRenewals(Func<OpId> newOp)
+{
+    private const long Day = 86_400;
+
+    private readonly HashSet<string> _pending = [];
+
+    /// <summary>Null: nothing is due.</summary>
+    public InstanceProtocol.Change? Use(string token, AccountBook accounts, Instant now)
+    {
+        var id = LoginText.IdOf(token);
+        return FindDue(accounts) is not null && _pending.Add(id) ? new(newOp(), Renew) : null;
+
+        StoredLogin? FindDue(AccountBook book) =>
+            book.Logins.GetValueOrDefault(id) is { } login
+            && login.Expires < now.Seconds + StoredLogin.LifeSeconds - Day
+                ? login
+                : null;
+
+        Revision Renew(InstanceState instance) =>
+            FindDue(AccountBook.Of(instance)) is { } login
+                ? AccountBook.Store(
+                    Revision.None with
+                    {
+                        Note = $"renew login {id}",
+                    },
+                    id,
+                    login with
+                    {
+                        Expires = now.Seconds + StoredLogin.LifeSeconds,
+                    }
+                )
+                : Revision.None;
+    }
+
+    /// <summary>A change was answered, so the next use may ask again.</summary>
+    public void Answered() => _pending.Clear();
+}

@@ -1,0 +1,111 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Eos.Instance;
+
+namespace Eos.Identity;
+
+/// <summary>The users, teams and logins of one state of the instance. Immutable.</summary>
+internal sealed class AccountBook
+{
+    /// <summary>Users and teams get their ids from here on, above those of the system's accounts.</summary>
+    public const uint FirstId = 70_000;
+
+    public const string LoginSection = InstanceState.AccountPrefix + "login";
+
+    private const string UserSection = InstanceState.AccountPrefix + "user",
+        TeamSection = InstanceState.AccountPrefix + "team";
+
+    private static readonly ConditionalWeakTable<InstanceState, AccountBook> Parsed = [];
+
+    private readonly FrozenDictionary<uint, Account> _users;
+    private readonly FrozenDictionary<uint, Team> _teams;
+    private readonly FrozenDictionary<string, Account> _userNames;
+    private readonly FrozenDictionary<string, Team> _teamNames;
+    private readonly FrozenDictionary<uint, string> _groupNames;
+    private readonly ILookup<uint, uint> _memberships;
+
+    private AccountBook(InstanceState instance)
+    {
+        _users = Read<Account>(instance, UserSection).ToFrozenDictionary(row => row.Value.Uid, row => row.Value);
+        _teams = Read<Team>(instance, TeamSection).ToFrozenDictionary(row => row.Value.Gid, row => row.Value);
+        _userNames = _users.Values.Where(user => !user.IsRemoved).ToFrozenDictionary(user => user.Name);
+        _teamNames = _teams.Values.Where(team => !team.IsRemoved).ToFrozenDictionary(team => team.Name);
+        _groupNames = Teams
+            .Select(team => (team.Gid, team.Name))
+            .Concat(Users.Where(user => user.HasOwnGroup).Select(user => (user.Gid, user.Name)))
+            .DistinctBy(group => group.Gid)
+            .ToFrozenDictionary(group => group.Gid, group => group.Name);
+        _memberships = Teams
+            .SelectMany(team => team.Members, (team, uid) => (Uid: uid, team.Gid))
+            .ToLookup(pair => pair.Uid, pair => pair.Gid);
+        Logins = Read<StoredLogin>(instance, LoginSection).ToFrozenDictionary();
+    }
+
+    public static AccountBook Empty { get; } = new(InstanceState.Empty);
+
+    public IEnumerable<Account> Users => _userNames.Values.OrderBy(user => user.Name, StringComparer.Ordinal);
+
+    public IEnumerable<Team> Teams => _teamNames.Values.OrderBy(team => team.Name, StringComparer.Ordinal);
+
+    public FrozenDictionary<string, StoredLogin> Logins { get; }
+
+    /// <summary>Users and teams, the removed ones included.</summary>
+    public int Count => _users.Count + _teams.Count;
+
+    public static AccountBook Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
+
+    public static Revision Store(Revision revision, Account user) =>
+        revision.And(UserSection, $"{user.Uid}", Write(user));
+
+    public static Revision Store(Revision revision, Team team) => revision.And(TeamSection, $"{team.Gid}", Write(team));
+
+    public static Revision Store(Revision revision, string id, StoredLogin login) =>
+        revision.And(LoginSection, id, Write(login));
+
+    public Account? User(string name) => _userNames.GetValueOrDefault(name);
+
+    /// <summary>Also finds a removed user.</summary>
+    public Account? User(uint uid) => _users.GetValueOrDefault(uid);
+
+    public Team? Team(string name) => _teamNames.GetValueOrDefault(name);
+
+    /// <summary>Whether a removed user or team had the name.</summary>
+    public bool WasUsed(string name) =>
+        _users.Values.Any(user => user.IsRemoved && user.Name == name)
+        || _teams.Values.Any(team => team.IsRemoved && team.Name == name);
+
+    public bool IsDisabled(uint uid) => User(uid) is { IsDisabled: true } or { IsRemoved: true };
+
+    public uint? Gid(string name) => Team(name)?.Gid ?? (User(name) is { HasOwnGroup: true } user ? user.Gid : null);
+
+    public string? GroupName(uint gid) => _groupNames.GetValueOrDefault(gid);
+
+    public ImmutableArray<uint> TeamsOf(uint uid) => [.. _memberships[uid]];
+
+    /// <summary>The lowest id that was never given out.</summary>
+    /// <param name="isTaken">Whether the system uses an id.</param>
+    public uint NextId(Predicate<uint> isTaken)
+    {
+        var id = FirstId;
+        while (_users.ContainsKey(id) || _teams.ContainsKey(id) || isTaken(id))
+            id++;
+        return id;
+    }
+
+    private static IEnumerable<KeyValuePair<string, T>> Read<T>(InstanceState instance, string section) =>
+        instance
+            .Section(section)
+            .Select(row =>
+                KeyValuePair.Create(row.Key, (T)JsonSerializer.Deserialize(row.Value, typeof(T), AccountJson.Default)!)
+            );
+
+    private static string Write<T>(T row) => JsonSerializer.Serialize(row, typeof(T), AccountJson.Default);
+}
+
+[JsonSerializable(typeof(Account))]
+[JsonSerializable(typeof(Team))]
+[JsonSerializable(typeof(StoredLogin))]
+internal sealed partial class AccountJson : JsonSerializerContext;

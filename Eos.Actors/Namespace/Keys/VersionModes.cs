@@ -1,0 +1,91 @@
+using Eos.Api;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Where a file's own mode counts, no version is more open than a newer one. Otherwise the history of a private file
+/// would open as soon as the file is deleted, or replaced by another.
+/// </summary>
+internal static class VersionModes
+{
+    private const uint GroupAndOthers = 0x3f,
+        Others = 0x7;
+
+    /// <summary>Adds to a decision what follows from the versions that it creates.</summary>
+    public static Decision Add(DirectoryState s, Decision decision)
+    {
+        if (decision.Events.IsEmpty)
+            return decision;
+        var names = decision
+            .Events.SelectMany(e => e.TouchedIn(s).Names)
+            .Where(MayBeVersion)
+            .Where(name => s.Entries.Find(name) is null)
+            .Distinct()
+            .ToList();
+        if (names.Count == 0)
+            return decision;
+
+        var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
+        var created = names
+            .Select(after.Entries.Find)
+            .OfType<FileEntry>()
+            .Where(entry => after.Self is { } self && PosixRules.Counts(self, entry.File));
+        foreach (var entry in created)
+            decision =
+                EntryRoles.OfName(entry.Name) == EntryRole.ObjectVersion
+                    ? Narrow(decision, ObjectHistory(after, entry), isNewestFirst: true)
+                : IsFileVersion(entry)
+                    ? Narrow(
+                        decision,
+                        after.Entries.All.OfType<FileEntry>().Where(IsFileVersion).Reverse(),
+                        isNewestFirst: false
+                    )
+                : decision;
+        return decision;
+    }
+
+    private static bool MayBeVersion(string name) =>
+        name is [>= '0' and <= '9', ..] ? name.Contains('.') : EntryRoles.OfName(name) == EntryRole.ObjectVersion;
+
+    private static bool IsFileVersion(FileEntry entry) =>
+        EntryRoles.OfFile(EntryRole.VersionDirectory, entry.Name, entry.File) == EntryRole.FileVersion;
+
+    private static IEnumerable<FileEntry> ObjectHistory(DirectoryState s, FileEntry newest)
+    {
+        var prefix = newest.Name[..(newest.Name.LastIndexOf(ObjectNames.BeforeRank) + 1)];
+        var history = KeyOrder
+            .Scan(s, prefix, newest.Name[prefix.Length..])
+            .Select(one => one.Entry)
+            .OfType<FileEntry>();
+        return newest.File.IsDeleteMarker() ? [] : history.Where(entry => !entry.File.IsDeleteMarker());
+    }
+
+    /// <param name="history">From new to old.</param>
+    /// <param name="isNewestFirst">Only the first one is new, so the others are in order among themselves.</param>
+    private static Decision Narrow(Decision decision, IEnumerable<FileEntry> history, bool isNewestFirst)
+    {
+        FileRecord? newer = null;
+        foreach (var entry in history)
+        {
+            var mode =
+                entry.File.Mode & (newer is null ? uint.MaxValue : ~GroupAndOthers | AllowedBy(newer, entry.File));
+            if (mode != entry.File.Mode)
+                decision = decision.And(new ModeChanged(decision.Events[0].Stamp, entry.Name, mode));
+            else if (newer is not null && isNewestFirst)
+                break;
+            newer = entry.File with { Mode = mode };
+        }
+        return decision;
+    }
+
+    /// <summary>The bits of the group mean the same people only with the same group and ACL.</summary>
+    private static uint AllowedBy(FileRecord newer, FileRecord older)
+    {
+        var acl = newer.Attributes.GetValueOrDefault(PosixAcl.AccessKey);
+        if (newer.Owner.Gid == older.Owner.Gid && acl == older.Attributes.GetValueOrDefault(PosixAcl.AccessKey))
+            return newer.Mode;
+        var everybody = acl is null ? newer.Mode & (newer.Mode >> 3) & Others : 0;
+        return (everybody << 3) | everybody;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>The mode and the ACLs of what is created or overwritten where POSIX permissions count.</summary>
+internal static class PosixCreation
+{
+    /// <summary>Of an unfinished upload that has asked for no mode: private, until it gets its name.</summary>
+    private const uint Undecided = Permission.Sticky | 0x180;
+
+    private const uint Bits = 0x1ff,
+        SharedWriting = 0x12,
+        NoExecution = 0x1b6;
+
+    /// <param name="wanted">Null: the default. Those who may write in the directory may then write the file.</param>
+    public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, Facts facts)
+    {
+        var standard = (uint)facts.Settings.FileMode;
+        if (!directory.IsPosix())
+            return wanted ?? standard;
+        if (wanted is null && (directory.HoldsParts() || EntryRoles.OfName(name).IsUnfinished()))
+            return Undecided;
+        if (DefaultOf(directory) is { } acl)
+            return Masked(wanted ?? NoExecution, acl);
+        return wanted ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & SharedWriting : 0));
+    }
+
+    /// <summary>A file with the access ACL that it gets from its directory.</summary>
+    public static FileRecord WithAcl(DirectoryRecord directory, FileRecord file) =>
+        DefaultOf(directory) is { IsExtended: true } acl && !file.IsLink
+            ? file with
+            {
+                Attributes = file.Attributes.SetItem(PosixAcl.AccessKey, acl.StoredText),
+            }
+            : file;
+
+    /// <summary>An upload that overwrites a file is a write into it, unless it is the copy of a private one.</summary>
+    /// <param name="old">Null: the name is new.</param>
+    /// <param name="isPrivateCopy">It keeps the owner and the mode of its open.</param>
+    public static FileRecord Committed(DirectoryRecord directory, FileRecord? old, FileRecord file, bool isPrivateCopy)
+    {
+        if (isPrivateCopy)
+            return file with { Attributes = file.Attributes.Remove(PosixAcl.AccessKey).Remove(EntryAcl.OwnerKey) };
+        if (old is null || old.IsLink)
+            return WithAcl(directory, file);
+        return PosixRules.Counts(directory, old) ? file with { Owner = old.Owner, Mode = old.Mode } : file;
+    }
+
+    /// <summary>The same for a staged upload: the events that come before its rename.</summary>
+    public static ImmutableArray<IEvent> Publish(
+        DirectoryRecord directory,
+        FileEntry upload,
+        DirectoryEntry? replaced,
+        string name,
+        Stamp stamp,
+        Facts facts
+    )
+    {
+        if (replaced is FileEntry { File: var old } && PosixRules.Counts(directory, old) && !IsPrivateCopy(upload.File))
+        {
+            string[] rules = [PosixRules.Key, PosixAcl.AccessKey, EntryAcl.OwnerKey];
+            var kept = old.Attributes.RemoveRange(old.Attributes.Keys.Except(rules));
+            return
+            [
+                new OwnerChanged(stamp, upload.Name, old.Owner),
+                new ModeChanged(stamp, upload.Name, old.Mode),
+                new AttributesChanged(stamp, upload.Name, kept, [.. rules.Except(kept.Keys)]),
+            ];
+        }
+        return directory.IsPosix() && upload.File.Mode == Undecided
+            ? [new ModeChanged(stamp, upload.Name, FileMode(directory, name, null, facts))]
+            : [];
+    }
+
+    /// <summary>A new directory, with what it takes over even from one that passes on nothing else.</summary>
+    /// <param name="wanted">Null: it has the mode of its parent.</param>
+    public static DirectoryRecord Directory(DirectoryRecord parent, DirectoryRecord seed, uint? wanted)
+    {
+        if (!parent.IsPosix())
+            return seed;
+        seed = seed with { SetIds = parent.SetIds & SetIds.Group };
+        var acl = DefaultOf(parent);
+        if (acl is not null)
+            seed = seed with { Mode = (seed.Mode & ~Bits) | (Masked(wanted ?? Bits, acl) & Bits) };
+
+        // The group bits of a mode that is taken over are the mask of the parent's ACL, which must come with them.
+        var access =
+            acl is not null ? (acl.IsExtended ? acl.StoredText : null)
+            : wanted is null ? parent.Attributes.GetValueOrDefault(PosixAcl.AccessKey)
+            : null;
+        return access is null ? seed : seed with { Attributes = seed.Attributes.SetItem(PosixAcl.AccessKey, access) };
+    }
+
+    private static bool IsPrivateCopy(FileRecord upload) => upload.Attributes.ContainsKey(PosixRules.Key);
+
+    private static PosixAcl? DefaultOf(DirectoryRecord directory) =>
+        directory.Attributes.TryGetValue(PosixAcl.DefaultKey, out var text)
+        && directory.IsPosix()
+        && PosixAcl.Parse(text) is { IsComplete: true } acl
+            ? acl
+            : null;
+
+    private static uint Masked(uint wanted, PosixAcl acl) =>
+        (wanted | (wanted >> SetIds.UmaskShift)) & (acl.Mode | Permission.Sticky);
+}

@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Keeps the copy of a private file private. The client that copies says what its source is.</summary>
+internal sealed class CopiedPermissions(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(head, who, facts, context)
+{
+    private const uint OwnerBits = 0x1c0,
+        OwnerAndGroupBits = 0x1f8,
+        OthersRead = 0x4;
+
+    public static bool AreAskedFor(ImmutableSortedDictionary<string, string> options) =>
+        options.ContainsKey(CopyOptions.Source) || options.ContainsKey(CopyOptions.SourceMode);
+
+    public async Task<DirectoryProtocol.OpenPlan> ApplyAsync(
+        DirectoryProtocol.OpenPlan plan,
+        DirectoryRecord target,
+        ImmutableSortedDictionary<string, string> options
+    )
+    {
+        if (
+            target.IsPosix() && OwnershipRules.Octal(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local
+        )
+            plan = plan with { Mode = plan.Mode ?? ((local & OthersRead) == 0 ? local & OwnerBits : null) };
+        if (
+            !options.TryGetValue(CopyOptions.Source, out var text)
+            || await ParseAsync(text) is not ({ } path, null)
+            || await FindAsync(path, follow: true) is not (FoundFile { Above: { } above, Record: var source }, null)
+            || !PosixRules.IsPrivate(above, source)
+        )
+            return plan;
+
+        // The bits of the group mean the same people only for the same group, and not as the mask of an ACL.
+        var keepsGroup =
+            OwnershipRules.OwnerOfNew(Caller, target).Gid == source.Owner.Gid
+            && !source.Attributes.ContainsKey(PosixAcl.AccessKey);
+        return plan with
+        {
+            Mode = source.Mode & (keepsGroup ? OwnerAndGroupBits : OwnerBits),
+            Headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
+        };
+    }
+}

@@ -1,0 +1,209 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Web;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary><c>login</c> and <c>logout</c>: the stored credential of the command line and the mount.</summary>
+internal static class LoginCommand
+{
+    private const int DefaultPollSeconds = 5;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+
+    public static Command Build(Session session)
+    {
+        var url = new Argument<string>("url")
+        {
+            Description = "An invitation link, or the address of a node, such as https://host:8443.",
+        };
+        var user = new Option<string>("--user") { Description = "The user name.", HelpName = "name" };
+        var sso = new Option<bool>("--sso")
+        {
+            Description = "Use single sign-on. It is the default without --user, if the instance has it.",
+        };
+        var command = new Command(
+            "login",
+            "Log in, and store a credential for later commands and mounts. Without a terminal, the password "
+                + "is read from standard input."
+        )
+        {
+            url,
+            user,
+            sso,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                session.Terminal.RequireLocalFiles();
+                var (node, invitation, fingerprint) = Parse(parsed.GetValue(url)!);
+                var authority =
+                    fingerprint is not null ? await LoginClient.FetchAuthorityAsync(node, fingerprint, cancel)
+                    : SavedLogin.Read() is { } earlier && earlier.Nodes.Contains(node) ? earlier.Authority
+                    : "";
+                var saved = new SavedLogin("", [node], authority);
+                using var client = new LoginClient(node, saved.ReadAuthority());
+
+                var hasSso = (bool?)(await client.AskAsync(null, cancel))["sso"] == true;
+                var request = new JsonObject { ["label"] = Environment.MachineName, ["invitation"] = invitation };
+                var answer =
+                    parsed.GetValue(sso) || (hasSso && invitation is null && parsed.GetValue(user) is null)
+                        ? await SignOnAsync(session, client, request, cancel)
+                        : await client.AskAsync(WithPassword(session, request, parsed.GetValue(user)), cancel);
+
+                saved = saved with { Login = (string)answer["login"]! };
+                saved.Write();
+                await UseAsync(session, saved);
+                (saved with { Nodes = await NodesAsync(session, node, cancel) }).Write();
+                Reports.WriteLines(session.Out, [$"logged in as {answer["user"]}, with the home {answer["home"]}"]);
+                if (fingerprint is not null)
+                {
+                    session.Out.WriteLine($"on other machines: eos login '{node}#ca={fingerprint}'");
+                    session.Out.WriteLine($"the certificate authority, for other programs: {SavedLogin.AuthorityFile}");
+                }
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    public static Command Logout(Session session)
+    {
+        var command = new Command("logout", "Revoke and delete the stored credential.");
+        command.SetAction(
+            async (_, cancel) =>
+            {
+                session.Terminal.RequireLocalFiles();
+                await UseAsync(
+                    session,
+                    SavedLogin.Read() ?? throw new EosException(Errno.NoEntry, "you are not logged in")
+                );
+                try
+                {
+                    await session.Client.AdministerAsync("user", "logout", [], cancel: cancel);
+                }
+                catch (EosException failure)
+                {
+                    session.Terminal.Error.WriteLine(
+                        $"warning: the login is deleted here, but was not revoked: {failure.Message}"
+                    );
+                }
+                SavedLogin.Delete();
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>A link of the console is taken with its port; a bare address gets the default port.</summary>
+    internal static (Uri Node, string? Invitation, string? Fingerprint) Parse(string typed)
+    {
+        var text = typed.Contains("://", StringComparison.Ordinal) ? typed.Trim() : $"https://{typed}";
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+            throw new EosException(Errno.Invalid, "give an invitation link, or an address such as https://host:8443");
+        if (url.Scheme == Uri.UriSchemeHttp && !url.IsLoopback)
+            throw new EosException(Errno.Invalid, "a login to another machine needs https://");
+
+        var fields = HttpUtility.ParseQueryString(url.Fragment.TrimStart('#'));
+        var node =
+            url.PathAndQuery == "/" && url.Fragment.Length == 0
+                ? GlobalOptions.ParseUrls(text)[0]
+                : new Uri(url.GetLeftPart(UriPartial.Authority));
+        return (node, fields["invitation"], fields["ca"]);
+    }
+
+    private static async Task UseAsync(Session session, SavedLogin login)
+    {
+        await session.DisconnectAsync();
+        var plain = session.Standing with { Urls = [], Claim = session.Standing.Claim with { Token = "" } };
+        session.Standing = login.ApplyTo(plain);
+        session.Options = session.Standing with { Timeout = session.Standing.Timeout ?? RequestTimeout };
+    }
+
+    /// <summary>The node of the login first, then the others, for when it is down.</summary>
+    private static async Task<IReadOnlyList<Uri>> NodesAsync(Session session, Uri first, CancellationToken cancel)
+    {
+        var status = await session.Client.AdministerAsync("console", "status", [], cancel: cancel);
+        var others = status
+            .Records.Select(node => node.ValueOf("console"))
+            .Where(url => url.StartsWith("https://", StringComparison.Ordinal))
+            .Select(url => new Uri(new Uri(url), "/"));
+        return [.. others.Prepend(first).Distinct()];
+    }
+
+    private static JsonObject WithPassword(Session session, JsonObject request, string? user)
+    {
+        if (request["invitation"] is null || user is not null)
+        {
+            request["invitation"] = null;
+            request["user"] = user ?? Prompt(session, "User: ", isSecret: false);
+            request["password"] = Prompt(session, "Password: ", isSecret: true);
+            return request;
+        }
+
+        var password = Prompt(session, "Choose a password: ", isSecret: true);
+        if (session.Terminal.InputIsTerminal && Prompt(session, "Repeat it: ", isSecret: true) != password)
+            throw new EosException(Errno.Invalid, "the passwords differ");
+        request["password"] = password;
+        return request;
+    }
+
+    /// <summary>The device flow of OAuth: the user confirms a code in any browser.</summary>
+    private static async Task<JsonObject> SignOnAsync(
+        Session session,
+        LoginClient client,
+        JsonObject request,
+        CancellationToken cancel
+    )
+    {
+        var device = await client.AskAsync([], cancel);
+        var page = device["verification_uri_complete"] ?? device["verification_uri"];
+        Reports.WriteLines(session.Terminal.Error, [$"Open {page} and confirm the code {device["user_code"]}"]);
+        request["deviceCode"] = (string?)device["device_code"];
+        using var timer = new PeriodicTimer(
+            TimeSpan.FromSeconds(Math.Max(1, (int?)device["interval"] ?? DefaultPollSeconds))
+        );
+        JsonObject answer;
+        do
+        {
+            await timer.WaitForNextTickAsync(cancel);
+            answer = await client.AskAsync(request, cancel);
+        } while (answer["login"] is null);
+        return answer;
+    }
+
+    private static string Prompt(Session session, string question, bool isSecret)
+    {
+        if (!session.Terminal.InputIsTerminal)
+            return isSecret
+                ? ReadLine(session.Terminal.RawInput)
+                : throw new EosException(Errno.Invalid, "without a terminal, login needs --user");
+        session.Terminal.Error.Write(question);
+        if (!isSecret)
+            return Console.ReadLine()?.Trim() ?? "";
+
+        var typed = new StringBuilder();
+        for (
+            var key = Console.ReadKey(intercept: true);
+            key.Key != ConsoleKey.Enter;
+            key = Console.ReadKey(intercept: true)
+        )
+        {
+            if (key.Key == ConsoleKey.Backspace)
+                typed.Length = Math.Max(0, typed.Length - 1);
+            else if (!char.IsControl(key.KeyChar))
+                typed.Append(key.KeyChar);
+        }
+        session.Terminal.Error.WriteLine();
+        return typed.ToString();
+    }
+
+    private static string ReadLine(Stream input)
+    {
+        using var reader = new StreamReader(input, leaveOpen: true);
+        return reader.ReadLine() ?? throw new EosException(Errno.Invalid, "standard input has no password");
+    }
+}

@@ -1,0 +1,49 @@
+using System.CommandLine;
+using Eos.Client;
+
+namespace Eos.Cli.Commands;
+
+/// <summary><c>permissions posix</c>: switches a tree to POSIX permissions, after a preview.</summary>
+internal static class PermissionsCommand
+{
+    public static Command Build(Session session)
+    {
+        var path = new Argument<string>("path");
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only list whose access would change." };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var posix = new Command("posix", "List whose access would change, then give a tree POSIX permissions.")
+        {
+            path,
+            dryRun,
+            yes,
+        };
+        var printing = Printing.OptionsOf(posix);
+        posix.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var top = session.Path(parsed.GetValue(path)!);
+                var changes = await session.Client.AdministerAsync("permissions", "preview", [top], cancel: cancel);
+                Reports.Print(session, form, changes);
+                if (changes.Records.IsEmpty && form == Form.Human)
+                    session.Out.WriteLine("nobody's access to existing files changes");
+                if (parsed.GetValue(dryRun))
+                    return 0;
+                if (!changes.Records.IsEmpty && !parsed.GetValue(yes))
+                    Confirmation.Ask(
+                        session,
+                        $"the switch of {top}",
+                        "Switch to POSIX permissions? Type yes => ",
+                        "yes",
+                        "--yes"
+                    );
+
+                var done = await session.Client.AdministerAsync("permissions", "posix", [top], cancel: cancel);
+                if (form == Form.Human)
+                    Reports.WriteLines(session.Out, done.Lines);
+                return 0;
+            }
+        );
+        return new Command("permissions", "Choose the permission rules of a directory tree.") { posix };
+    }
+}

@@ -1,0 +1,164 @@
+using System.CommandLine;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary><c>user</c> and <c>team</c>: the accounts that the instance stores.</summary>
+internal static class UserCommand
+{
+    public static Command Build(Session session) =>
+        new("user", "Manage the users of the instance.")
+        {
+            Inviting(
+                session,
+                "add",
+                "Add users, each with a private home, and print their invitation links.",
+                [
+                    Value("--quota", "The volume limit of the home (default: 100G).", "bytes"),
+                    Value("--files", "The file count limit of the home (default: 1M).", "number"),
+                    Value("--home", "The home directory (default: /eos/INSTANCE/home/NAME).", "path"),
+                    Value("--uid", "The uid (default: that of the system's account, or a new one).", "number"),
+                    Email(),
+                    ReuseName(),
+                    new Option<bool>("--admin") { Description = "Make the user a sudoer." },
+                ]
+            ),
+            Inviting(
+                session,
+                "invite",
+                "Print a new invitation link, for example to replace a lost password.",
+                [Email()]
+            ),
+            Reports.Verb(session, "user", "ls", "List the users."),
+            Reports.Verb(session, "user", "show", "Show a user.", [OptionalUser()]),
+            Reports.Verb(session, "user", "disable", "Refuse all credentials of a user.", [User()]),
+            Reports.Verb(session, "user", "enable", "Accept the credentials of a disabled user again.", [User()]),
+            Reports.Verb(session, "user", "rm", "Remove a user and all credentials. The files stay.", [User()]),
+            Reports.Verb(
+                session,
+                "user",
+                "credentials",
+                "List the logins, sessions, passwords, S3 keys and tokens of a user.",
+                [OptionalUser()]
+            ),
+            Reports.Verb(
+                session,
+                "user",
+                "revoke",
+                "Revoke credentials, and everything that was derived from them.",
+                [OptionalUser()],
+                [
+                    Value("--id", "The id of one credential, from `user credentials`.", "id"),
+                    new Option<bool>("--all") { Description = "Revoke all credentials." },
+                ]
+            ),
+        };
+
+    public static Command Team(Session session) =>
+        new("team", "Manage teams: groups of users with a shared directory.")
+        {
+            Reports.Verb(
+                session,
+                "team",
+                "add",
+                "Add a team and its shared directory.",
+                [TeamName(), Members(ArgumentArity.ZeroOrMore)],
+                [
+                    Value("--quota", "The volume limit of the directory (default: none).", "bytes"),
+                    Value("--files", "The file count limit of the directory (default: none).", "number"),
+                    Value("--directory", "The shared directory (default: /eos/INSTANCE/teams/NAME).", "path"),
+                    ReuseName(),
+                ]
+            ),
+            Reports.Verb(session, "team", "ls", "List the teams."),
+            Reports.Verb(
+                session,
+                "team",
+                "join",
+                "Add users to a team.",
+                [TeamName(), Members(ArgumentArity.OneOrMore)]
+            ),
+            Reports.Verb(
+                session,
+                "team",
+                "leave",
+                "Remove users from a team.",
+                [TeamName(), Members(ArgumentArity.OneOrMore)]
+            ),
+            Reports.Verb(session, "team", "rm", "Remove a team. Its directory stays.", [TeamName()]),
+        };
+
+    private static Command Inviting(Session session, string verb, string description, Option[] flags)
+    {
+        var names = new Argument<string[]>("name") { Arity = ArgumentArity.OneOrMore, Description = "User names." };
+        var command = new Command(verb, description) { names };
+        foreach (var flag in flags)
+            command.Options.Add(flag);
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var options = Reports.OptionsOf(parsed, flags).ToList();
+                var users = parsed.GetValue(names)!;
+                if (
+                    users.Length > 1
+                    && options.Find(option => option.Key is "uid" or "home" or "email").Key is { } single
+                )
+                    throw new EosException(Errno.Invalid, $"--{single} is for one user");
+
+                var rows = new List<Pairs>();
+                try
+                {
+                    foreach (var name in users)
+                    {
+                        var report = await session.Client.AdministerAsync("user", verb, [name], options, cancel);
+                        var link = InvitationOf(report.Records);
+                        Reports.WriteLines(session.Terminal.Error, report.Lines);
+                        rows.Add(Reports.PairsOf(report.Records[0], isRow: false).Add("invitation", link));
+                        if (form == Form.Human)
+                            session.Out.WriteLine(users.Length > 1 ? $"{name} {link}" : link);
+                    }
+                }
+                finally
+                {
+                    if (rows.Count > 0)
+                        Printing.Rows(session, form, rows);
+                }
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    /// <returns>Empty: the user has no open invitation.</returns>
+    private static string InvitationOf(IReadOnlyList<AdminRecord> records)
+    {
+        if (records[0].ValueOf("code") is not { Length: > 0 } code)
+            return "";
+        var node = ConsoleCommand.FindConsole(records);
+        var authority = node?.ValueOf("authority") is { Length: > 0 } fingerprint ? $"&ca={fingerprint}" : "";
+        return $"{node?.ValueOf("console")}#invitation={code}{authority}";
+    }
+
+    private static Argument<string> User() => new("name") { Description = "A user name." };
+
+    private static Argument<string?> OptionalUser() =>
+        new("name") { Arity = ArgumentArity.ZeroOrOne, Description = "A user name (default: you)." };
+
+    private static Argument<string> TeamName() => new("team") { Description = "A team name." };
+
+    private static Argument<string[]> Members(ArgumentArity arity) =>
+        new("member") { Arity = arity, Description = "User names." };
+
+    private static Option<bool> ReuseName() =>
+        new("--reuse-name") { Description = "Allow the name of a removed user or team." };
+
+    private static Option<string> Email() =>
+        Value("--email", "The address by which single sign-on finds the user.", "address");
+
+    private static Option<string> Value(string name, string description, string value) =>
+        new(name) { Description = description, HelpName = value };
+}

@@ -1,0 +1,110 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Cli;
+
+/// <summary>Sends the requests of <c>eos login</c> to a node.</summary>
+internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisposable
+{
+    private const int MaxAnswer = 64 << 10;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly HttpClient _http = ClientOf(DirectHttp.Handler(Timeout).Trusting(authority));
+
+    /// <summary>
+    /// Downloads the certificate of the instance's authority, and checks it by its SHA-256 fingerprint.
+    /// </summary>
+    [SuppressMessage(
+        "Security",
+        "CA5359",
+        Justification = "Nothing is sent, and the fingerprint authenticates the answer."
+    )]
+    public static async Task<string> FetchAuthorityAsync(Uri node, string fingerprint, CancellationToken cancel)
+    {
+        var handler = DirectHttp.Handler(Timeout);
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
+        using var http = ClientOf(handler);
+        var pem = await SendAsync(http, new Uri(node, "/ca.pem"), null, cancel);
+        try
+        {
+            using var found = X509Certificate2.CreateFromPem(pem);
+            if (
+                found
+                    .GetCertHashString(HashAlgorithmName.SHA256)
+                    .Equals(fingerprint, StringComparison.OrdinalIgnoreCase)
+            )
+                return found.ExportCertificatePem() + "\n";
+        }
+        catch (CryptographicException)
+        {
+            // reported as a mismatch
+        }
+        throw new EosException(
+            Errno.AccessDenied,
+            $"the certificate authority of {node.Authority} does not have the fingerprint in the link"
+        );
+    }
+
+    /// <param name="request">Null: asks which login methods there are.</param>
+    public async Task<JsonObject> AskAsync(JsonObject? request, CancellationToken cancel)
+    {
+        var text = await SendAsync(_http, new Uri(node, "/login"), request, cancel);
+        try
+        {
+            return JsonNode.Parse(text) as JsonObject ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new EosException(
+                Errno.NotSupported,
+                $"{node.Authority} is not the HTTP port of an Eos node with users"
+            );
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static HttpClient ClientOf(SocketsHttpHandler handler) =>
+        new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxAnswer };
+
+    private static async Task<string> SendAsync(HttpClient http, Uri url, JsonObject? body, CancellationToken cancel)
+    {
+        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, url);
+        if (body is not null)
+            request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
+        try
+        {
+            using var response = await http.SendAsync(request, cancel);
+            var text = await response.Content.ReadAsStringAsync(cancel);
+            if (response.IsSuccessStatusCode)
+                return text;
+            throw response.Headers.TryGetValues(Fst.FstProtocol.ErrnoHeader, out var errno)
+            && int.TryParse(errno.First(), CultureInfo.InvariantCulture, out var why)
+                ? new EosException((Errno)why, text.Split(" (errc=")[0].Replace("error: ", "").Trim())
+                : new EosException(Errno.InputOutput, $"{url} answers with HTTP {(int)response.StatusCode}");
+        }
+        catch (HttpRequestException failure)
+        {
+            throw failure.InnerException is AuthenticationException untrusted
+                ? new EosException(
+                    Errno.AccessDenied,
+                    $"TLS with {url.Authority} has failed; if your link has a ca= part, use all of it: "
+                        + untrusted.Message
+                )
+                : new EosException(Errno.NoNetwork, $"{url.Authority}: {failure.GetBaseException().Message}");
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new EosException(Errno.TimedOut, $"{url.Authority} does not answer");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text.Json;
+using Eos.Host.Authentication;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>`/login` and `/ca.pem`, for `eos login`. A GET tells which methods there are; a POST logs in.</summary>
+/// <param name="authority">Null: the instance is not its own certificate authority.</param>
+internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? authority)
+{
+    public const string Path = "/login",
+        AuthorityPath = "/ca.pem";
+
+    private const int MaxBody = 8192;
+
+    public Task SendAuthorityAsync(HttpContext http)
+    {
+        if (authority is null)
+            return HttpFailure.AnswerForPeopleAsync(http, Errno.NoEntry, "this instance has no certificate authority");
+        http.Response.ContentType = "application/x-pem-file";
+        return http.Response.WriteAsync(authority.Pem, http.RequestAborted);
+    }
+
+    public async Task RunAsync(HttpContext http)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        try
+        {
+            object answer = HttpMethods.IsPost(http.Request.Method)
+                ? await LogInAsync(http, await ReadAsync(http))
+                : new { Sso = logins.HasSingleSignOn };
+            await http.Response.WriteAsJsonAsync(answer, http.RequestAborted);
+        }
+        catch (EosException refusal)
+        {
+            await HttpFailure.AnswerForPeopleAsync(http, refusal.Why, refusal.Message);
+        }
+        catch (HttpRefusal refusal)
+        {
+            await HttpFailure.AnswerForPeopleAsync(http, refusal.Why, refusal.Message, refusal.Status);
+        }
+        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        {
+            http.Abort();
+        }
+    }
+
+    private static async Task<LoginRequest> ReadAsync(HttpContext http)
+    {
+        if (!HttpCaller.IsPrivate(http))
+            throw new EosException(Errno.AccessDenied, "from another machine, logins count by TLS only: use https");
+        try
+        {
+            return
+                http.Request.ContentLength is > 0 and <= MaxBody
+                && await JsonSerializer.DeserializeAsync<LoginRequest>(
+                    http.Request.Body,
+                    JsonSerializerOptions.Web,
+                    http.RequestAborted
+                )
+                    is { } request
+                ? request
+                : throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new EosException(Errno.Invalid, "this path is for 'eos login'");
+        }
+    }
+
+    private async Task<object> LogInAsync(HttpContext http, LoginRequest request)
+    {
+        if (request is { Password: null, DeviceCode: null })
+        {
+            logins.Throttle.Count(http);
+            return await logins.Provider.StartDeviceAsync(http.RequestAborted);
+        }
+        if (await VerifyAsync(http, request) is not { } user)
+            return new { Pending = true };
+        return new
+        {
+            Login = await logins.BeginLoginAsync(http, user, request.Label ?? ""),
+            User = user.Name,
+            user.Home,
+        };
+    }
+
+    /// <returns>Null: the device flow goes on.</returns>
+    private async Task<VerifiedUser?> VerifyAsync(HttpContext http, LoginRequest request)
+    {
+        if (request.DeviceCode is { } code)
+        {
+            logins.Throttle.Count(http);
+            return await logins.Provider.PollDeviceAsync(code, http.RequestAborted) is { } identity
+                ? await logins.BindAsync(http, identity, request.Invitation ?? "")
+                : null;
+        }
+        return request.Invitation is { Length: > 0 } invitation
+            ? await logins.AcceptAsync(http, invitation, request.Password!)
+            : await logins.CheckPasswordAsync(http, request.User ?? "", request.Password!);
+    }
+
+    /// <summary>Without a password and a device code, it starts the device flow.</summary>
+    /// <param name="Label">What the list of credentials calls the login.</param>
+    private sealed record LoginRequest(
+        string? User,
+        string? Password,
+        string? Invitation,
+        string? DeviceCode,
+        string? Label
+    );
+}

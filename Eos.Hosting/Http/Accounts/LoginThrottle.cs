@@ -1,0 +1,92 @@
+using System.Net.Sockets;
+using System.Threading.RateLimiting;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// Limits failed logins at one node, and how many slow hashes it computes at once. One address regains attempts for a
+/// user more slowly than the user does, so it can't lock that user out elsewhere. Thread-safe.
+/// </summary>
+internal sealed class LoginThrottle : IDisposable
+{
+    private const int MaxWaiting = 64;
+
+    private readonly PartitionedRateLimiter<(string Address, string User)>[] _limits =
+    [
+        Bucket(5, 30, attempt => $"{attempt.Address} {attempt.User}"),
+        Bucket(30, 20, attempt => attempt.User),
+        Bucket(30, 4, attempt => attempt.Address),
+    ];
+
+    private readonly ConcurrencyLimiter _running = new(
+        new() { PermitLimit = Math.Max(1, Environment.ProcessorCount / 2), QueueLimit = MaxWaiting }
+    );
+
+    /// <summary>Runs an attempt. It counts as failed if it is refused with EACCES or EKEYEXPIRED.</summary>
+    /// <exception cref="HttpRefusal">429: there were too many.</exception>
+    public async Task<T> RunAsync<T>(HttpContext http, string user, Func<Task<T>> attempt)
+    {
+        var key = (AddressOf(http), user);
+        RequireAttempts(key);
+        using var turn = await _running.AcquireAsync(1, http.RequestAborted);
+        if (!turn.IsAcquired)
+            throw TooMany();
+        RequireAttempts(key);
+        try
+        {
+            return await attempt();
+        }
+        catch (EosException failure) when (failure.Why is Errno.AccessDenied or Errno.KeyExpired)
+        {
+            foreach (var limit in _limits)
+                limit.AttemptAcquire(key).Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Counts a request that makes the node ask the identity provider.</summary>
+    public void Count(HttpContext http)
+    {
+        using var lease = _limits[^1].AttemptAcquire((AddressOf(http), ""));
+        if (!lease.IsAcquired)
+            throw TooMany();
+    }
+
+    public void Dispose()
+    {
+        Array.ForEach(_limits, limit => limit.Dispose());
+        _running.Dispose();
+    }
+
+    private static HttpRefusal TooMany() =>
+        new(StatusCodes.Status429TooManyRequests, Errno.TryAgain, "too many logins have failed: try again in a minute");
+
+    /// <summary>A machine with IPv6 has a whole /64.</summary>
+    private static string AddressOf(HttpContext http) =>
+        http.Connection.RemoteIpAddress
+            is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } address
+            ? Convert.ToHexString(address.GetAddressBytes(), 0, 8)
+            : $"{http.Connection.RemoteIpAddress!.MapToIPv4()}";
+
+    private static PartitionedRateLimiter<(string, string)> Bucket(
+        int size,
+        int refillSeconds,
+        Func<(string Address, string User), string> keyOf
+    ) =>
+        PartitionedRateLimiter.Create<(string, string), string>(attempt =>
+            RateLimitPartition.GetTokenBucketLimiter(keyOf(attempt), _ => new()
+                {
+                    TokenLimit = size,
+                    TokensPerPeriod = 1,
+                    ReplenishmentPeriod = TimeSpan.FromSeconds(refillSeconds),
+                })
+        );
+
+    private void RequireAttempts((string, string) key)
+    {
+        if (_limits.Any(limit => limit.GetStatistics(key)?.CurrentAvailablePermits == 0))
+            throw TooMany();
+    }
+}

@@ -1,0 +1,29 @@
+using Akka.Configuration;
+
+namespace Eos.Host.Http;
+
+/// <summary>`eos.oidc`.</summary>
+internal sealed record OidcSettings(string Issuer, string ClientId, string ClientSecret, IReadOnlyList<string> Scopes)
+{
+    /// <summary>Null: there is no single sign-on.</summary>
+    /// <exception cref="ConfigurationException">A value is missing or wrong.</exception>
+    public static OidcSettings? From(Kernel.Settings s)
+    {
+        var settings = new OidcSettings(
+            s.Text("issuer"),
+            s.Text("client-id"),
+            s.Text("client-secret"),
+            s.Texts("scopes")
+        );
+        if (settings.Issuer.Length == 0)
+            return null;
+        if (
+            !Uri.TryCreate(settings.Issuer, UriKind.Absolute, out var url)
+            || url is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true })
+        )
+            throw new ConfigurationException($"eos.oidc.issuer is '{settings.Issuer}': a URL with https");
+        return settings.ClientId.Length > 0
+            ? settings
+            : throw new ConfigurationException("eos.oidc.issuer needs eos.oidc.client-id");
+    }
+}

@@ -1,0 +1,83 @@
+using System.IO.Compression;
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// Sends a directory as an uncompressed ZIP file while it is read. A file that can't be read breaks the download off,
+/// so that no archive lacks one silently. Symbolic links are left out.
+/// </summary>
+internal static class ConsoleArchives
+{
+    /// <summary>The list of entries stays in memory until the end.</summary>
+    private const int MaxEntries = 100_000;
+
+    public static async Task DownloadAsync(ConsoleCall call)
+    {
+        var path = NamespaceCall.Bare(call["path"]);
+        call.Parts.Contents.RequireTls(call.Http.Request);
+        var selected = call["names"].Split('/', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+        var entries = new List<(string Name, Entry Entry)>();
+        await CollectAsync(call, path, "", selected, entries);
+
+        ConsoleFiles.SendAsAttachment(call.Http.Response, $"{(path == "/" ? "eos" : path.Split('/')[^1])}.zip");
+        call.Http.Response.ContentType = "application/zip";
+        await call.Http.Response.StartAsync(call.Cancel);
+        // The writer's stream takes the few synchronous writes of ZipArchive.
+        var archive = await ZipArchive.CreateAsync(
+            call.Http.Response.BodyWriter.AsStream(leaveOpen: true),
+            ZipArchiveMode.Create,
+            leaveOpen: true,
+            null,
+            call.Cancel
+        );
+        foreach (var (name, entry) in entries)
+        {
+            var isFile = entry.Kind == EntryKind.File;
+            var member = archive.CreateEntry(
+                name.Replace('\\', '_') + (isFile ? "" : "/"),
+                CompressionLevel.NoCompression
+            );
+            if (entry.Attributes.Times.Modified.ToDateTimeOffset() is { Year: > 1980 and < 2107 } modified)
+                member.LastWriteTime = modified;
+            if (!isFile)
+                continue;
+            await using var contents = await member.OpenAsync(call.Cancel);
+            await call.Client.GetAsync(NamespaceCall.Join(path, name), contents, cancel: call.Cancel);
+        }
+        await archive.DisposeAsync();
+    }
+
+    /// <param name="selected">Empty: all names.</param>
+    private static async Task CollectAsync(
+        ConsoleCall call,
+        string directory,
+        string prefix,
+        HashSet<string> selected,
+        List<(string, Entry)> entries
+    )
+    {
+        await foreach (var entry in call.Client.ListAsync(directory, cancel: call.Cancel))
+        {
+            if (
+                entry.Kind == EntryKind.Link
+                || !EntryRoles.OfName(entry.Name).IsListed()
+                || (selected.Count > 0 && !selected.Contains(entry.Name))
+            )
+                continue;
+            if (entries.Count == MaxEntries)
+                throw new EosException(Errno.TooBig, $"an archive has {MaxEntries} entries at most: use 'eos cp -r'");
+            entries.Add((prefix + entry.Name, entry));
+            if (entry.Kind == EntryKind.Directory)
+                await CollectAsync(
+                    call,
+                    NamespaceCall.Join(directory, entry.Name),
+                    $"{prefix}{entry.Name}/",
+                    [],
+                    entries
+                );
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Eos.Api;
+using Eos.Host.Callers;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>The page of S3 buckets.</summary>
+internal static class ConsoleBuckets
+{
+    /// <summary>The buckets that the caller may enter.</summary>
+    public static async Task ListAsync(ConsoleCall call)
+    {
+        var (top, users) = (TopOf(call), await call.Parts.Names.ReadAsync());
+        var records = new List<object>();
+        if (await FindAsync(call, top) is not null)
+        {
+            await foreach (
+                var entry in call.Client.ListAsync(top, cancel: call.Cancel).Where(entry => Buckets.IsName(entry.Name))
+            )
+            {
+                if (await FindAsync(call, $"{top}/{entry.Name}/") is not { Directory: var bucket } found)
+                    continue;
+                records.Add(
+                    new
+                    {
+                        entry.Name,
+                        Path = $"{top}/{entry.Name}",
+                        Owner = users.User(bucket.Owner.Uid),
+                        found.Tree.Files,
+                        found.Tree.Bytes,
+                        Versioning = ObjectAttributes.VersioningOf(bucket).ToString().ToLowerInvariant(),
+                        Access = BucketPolicies.IsPublic(bucket) ? "public"
+                        : BucketPolicy.Of(bucket) is null ? "private"
+                        : "by policy",
+                    }
+                );
+            }
+        }
+        await call.ListAsync(records);
+    }
+
+    public static async Task AddAsync(ConsoleCall call)
+    {
+        var name = call["name"];
+        if (!Buckets.IsName(name))
+            throw new EosException(Errno.Invalid, Buckets.NameRule);
+        if (await NamespaceCall.UidAsync(call.Client, call.Cancel) == Identity.VirtualIdentity.NobodyId)
+            throw new EosException(Errno.NotPermitted, "a bucket is made after a login");
+        var root = CallerResolver.OwnClient(call.Parts.Node(), ConsoleLogins.App);
+        if (!await Buckets.TryMakeAsync(root, call.Client, $"{TopOf(call)}/{name}", call.Cancel))
+            throw new EosException(Errno.Exists, $"the name {name} is taken");
+        await call.TellAsync($"success: created the bucket {name}");
+    }
+
+    private static string TopOf(ConsoleCall call) =>
+        call.Parts.Settings.S3?.Buckets ?? throw new EosException(Errno.NotSupported, "this node does not serve S3");
+
+    /// <returns>Null: it is no directory, or closed to the caller.</returns>
+    private static async Task<DirectoryInformation?> FindAsync(ConsoleCall call, string path)
+    {
+        try
+        {
+            await call.Client.AskAsync<Status>(
+                head => new MountProtocol.Look(head, path, MountProtocol.Rights.Enter),
+                call.Cancel
+            );
+            return await call.Client.InfoAsync(path, call.Cancel) as DirectoryInformation;
+        }
+        catch (EosException closed)
+            when (closed.Why is Errno.NoEntry or Errno.NotADirectory or Errno.AccessDenied
+                && !ConsoleLogins.HasEnded(closed)
+            )
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+// The users and teams that the instance stores, and credentials.
+import { session } from "./api.js";
+import { action } from "./actions.js";
+import { badge, h, hashOf, link, name, searchField, table } from "./dom.js";
+import { panel } from "./panels.js";
+
+const PAUSE_MS = 10_000;
+const INVITATION_CAPTION = "Send this link to the user. It works once, within seven days:";
+const LEVELS = { active: "ok", invited: "busy", disabled: "off" };
+
+/** `user` is the one whose credentials are shown, by default the caller. */
+export function accounts(user) {
+    if (session.caller.uid === 99 || session.caller.proof === "token") return [];
+    const search = searchField("User or team", () => users.redraw());
+    const userName = { name: { title: "User name", description: "Small letters, digits, dots and dashes." } };
+    const teamName = { name: { title: "Team name", description: "" }, quota: { description: "Default: none." } };
+    const users = panel({
+        title: "Users",
+        route: "users",
+        tools: [search, action("Add a user", "users/add", { fields: userName, keep: INVITATION_CAPTION })],
+        draw: (all) => userTable(all.filter((one) => search.finds(one.name, one.teams))),
+        pause: PAUSE_MS,
+    });
+    return [
+        user && credentials(user),
+        users,
+        panel({
+            title: "Teams",
+            route: "teams",
+            tools: action("Add a team", "teams/add", { fields: teamName }),
+            draw: teamTable,
+            pause: PAUSE_MS,
+        }),
+        !user && credentials(""),
+    ];
+}
+
+function userTable(users) {
+    const rowActions = (user) => {
+        const options = { about: user.name, given: { name: user.name } };
+        const invite = action("Invite", "users/invite", { ...options, keep: INVITATION_CAPTION });
+        return [
+            invite && h("a.choice", { href: hashOf("people", { user: user.name }) }, "Credentials"),
+            invite,
+            user.state === "disabled"
+                ? action("Enable", "users/enable", options)
+                : action("Disable", "users/disable", options),
+            action("Remove", "users/remove", options),
+        ];
+    };
+    return table(
+        [
+            ["Name", (user) => name(user.name)],
+            ["State", (user) => badge(LEVELS[user.state], user.state)],
+            ["Teams", (user) => name(user.teams), "text"],
+            ["Home", (user) => link(name(user.home), "files", { path: user.home }), "text.minor"],
+            ["", rowActions, "actions"],
+        ],
+        users,
+        "No users found.",
+        50,
+    );
+}
+
+function teamTable(teams) {
+    const rowActions = (team) => {
+        const options = { about: team.name, given: { name: team.name } };
+        return [
+            action("Add members", "teams/join", options),
+            action("Remove members", "teams/leave", options),
+            action("Remove", "teams/remove", options),
+        ];
+    };
+    return table(
+        [
+            ["Name", (team) => name(team.name)],
+            ["Members", (team) => name(team.members.replaceAll(",", ", ")), "text"],
+            ["Directory", (team) => link(name(team.directory), "files", { path: team.directory }), "text.minor"],
+            ["", rowActions, "actions"],
+        ],
+        teams,
+        "There are no teams.",
+    );
+}
+
+function credentials(user) {
+    const own = [
+        action("Create a WebDAV password", "credentials/password", { keep: "This password is shown only once:" }),
+        session.caller.home && action("Change your password", "session/password"),
+    ];
+    const revoke = ({ id }) => action("Revoke", "credentials/revoke", { about: id, given: { user, credential: id } });
+    const draw = (all) =>
+        table(
+            [
+                ["Credential", (one) => h("code", name(one.id)), "text"],
+                ["Label", (one) => name(one.label), "text"],
+                ["Created", (one) => one.created, "minor"],
+                ["Expires", (one) => one.expires, "minor"],
+                ["", revoke, "actions"],
+            ],
+            all,
+            "There are no credentials.",
+        );
+    return panel({
+        title: user ? ["Credentials of ", name(user)] : "Your credentials",
+        route: "credentials",
+        values: { user },
+        tools: user ? action("End all credentials", "credentials/revoke-all", { about: user, given: { user } }) : own,
+        draw,
+        pause: PAUSE_MS,
+    });
+}

@@ -1,0 +1,62 @@
+using System.Text;
+using System.Text.Unicode;
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+
+namespace Eos.Host.Http;
+
+/// <summary>Stores and shows the policy of a bucket. Gateways enforce it.</summary>
+internal static class BucketPolicies
+{
+    public static async Task GetAsync(S3Call call)
+    {
+        await call.RequireOwnerAsync();
+        var text = call.Bucket[BucketPolicy.Key]
+            ?? throw new S3Error(404, "NoSuchBucketPolicy", "the bucket has no policy");
+        (call.Response.ContentType, call.Response.ContentLength) = (
+            "application/json",
+            Encoding.UTF8.GetByteCount(text)
+        );
+        await call.Response.WriteAsync(text, call.Cancel);
+    }
+
+    public static async Task PutAsync(S3Call call)
+    {
+        await call.RequireOwnerAsync();
+        var bytes = await S3Xml.ReadBytesAsync(call, S3Xml.MaxSettingBytes);
+        var text = Encoding.UTF8.GetString(bytes);
+        try
+        {
+            if (bytes.Length > BucketPolicy.MaxBytes || !Utf8.IsValid(bytes))
+                throw PolicyParser.Malformed($"it is UTF-8, and has {BucketPolicy.MaxBytes} bytes at most");
+            PolicyParser.Parse(text, call.Bucket.Name);
+        }
+        catch (EosException error)
+        {
+            throw new S3Error(400, "MalformedPolicy", error.Message);
+        }
+        await BucketSettings.StoreAsync(call, call.Client, BucketPolicy.Key, text);
+        call.AnswerNoContent();
+    }
+
+    public static async Task DeleteAsync(S3Call call)
+    {
+        await call.RequireOwnerAsync();
+        await BucketSettings.StoreAsync(call, call.Client, BucketPolicy.Key, "");
+        call.AnswerNoContent();
+    }
+
+    public static async Task GetStatusAsync(S3Call call)
+    {
+        await call.RequireOwnerAsync();
+        await call.AnswerAsync("PolicyStatus", new XElement("IsPublic", IsPublic(call.Bucket.Record)));
+    }
+
+    public static bool IsPublic(DirectoryRecord bucket) =>
+        BucketPolicy.Of(bucket) is { IsPublic: true }
+        || GrantRules
+            .Parse(bucket.Attributes.GetValueOrDefault(GrantRules.BucketKey, ""))
+            .Any(grant => !GrantRules.IsUid(grant.Grantee));
+}

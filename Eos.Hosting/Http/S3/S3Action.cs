@@ -1,0 +1,149 @@
+using Eos.Api;
+using Eos.Host.Callers;
+using Eos.Identity;
+
+namespace Eos.Host.Http;
+
+/// <summary>What a request does, by the names that policies have for it without `s3:`.</summary>
+/// <param name="Key">Null: it is about the bucket.</param>
+internal sealed record S3Action(string Name, string? Key)
+{
+    /// <summary>The fields of a form, which stand for the headers. Null: those of the request count.</summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    private bool IsReading =>
+        Name.StartsWith("Get", StringComparison.Ordinal) || Name.StartsWith("List", StringComparison.Ordinal);
+
+    /// <summary>The action of a request that has a route.</summary>
+    /// <param name="part">Its subresource.</param>
+    public static S3Action Of(S3Request request, string part)
+    {
+        var verb = request.Method switch
+        {
+            "GET" or "HEAD" => "Get",
+            "DELETE" when part is "" or "policy" || request.Key.Length > 0 => "Delete",
+            _ => "Put",
+        };
+        return request.Key.Length == 0
+            ? new(request.Bucket.Length == 0 ? "ListAllMyBuckets" : OfBucket(verb, part), null)
+            : new(OfObject(verb, part, request.Has("versionId")), request.Key);
+    }
+
+    public static S3Action OnObject(string verb, string key, string version) =>
+        new(OfObject(verb, "", version.Length > 0), key);
+
+    public PolicyRequest ToRequest(S3Call call)
+    {
+        var (request, headers) = (call.Request, Headers ?? call.Request.Headers);
+        (string Key, string? Value)[] values =
+        [
+            ("aws:securetransport", call.Http.Request.IsHttps ? "true" : "false"),
+            ("aws:referer", request.Header("referer")),
+            ("aws:useragent", request.Header("user-agent")),
+            ("s3:prefix", Key is null ? request.Query("prefix") ?? "" : null),
+            ("s3:delimiter", request.Query("delimiter")),
+            ("s3:max-keys", request.Query("max-keys")),
+            ("s3:versionid", request.Query("versionId")),
+            .. headers
+                .Where(one =>
+                    one.Key.StartsWith("x-amz-", StringComparison.Ordinal)
+                    && !one.Key.StartsWith("x-amz-meta-", StringComparison.Ordinal)
+                )
+                .Select(one => ($"s3:{one.Key}", one.Value)),
+            .. ObjectAttributes
+                .ParseTags(headers.GetValueOrDefault("x-amz-tagging", ""))
+                .Select(tag => (PolicyCondition.RequestTag + tag.Key, tag.Value)),
+        ];
+        var context = PolicyCondition.ContextOf(
+            CallerCredentials.HostOf(call.Http.Connection.RemoteIpAddress!),
+            call.Parts.Clock.Now
+        );
+        return new(
+            [Name, .. ImpliedBy(headers)],
+            Key,
+            context.SetItems(
+                values.Where(one => one.Value is not null).Select(one => KeyValuePair.Create(one.Key, one.Value!))
+            )
+        );
+    }
+
+    /// <summary>A key that is limited to a bucket shares nothing, and with a prefix it changes no setting.</summary>
+    public bool IsWithin(KeyScope scope, S3Call call)
+    {
+        if (scope.IsReadOnly && !IsReading)
+            return false;
+        if (scope.Bucket.Length == 0 || Name == "ListAllMyBuckets")
+            return true;
+        if (
+            (call.Named?.Name ?? call.Request.Bucket) != scope.Bucket
+            || ImpliedBy(Headers ?? call.Request.Headers)
+                .Append(Name)
+                .Any(name =>
+                    !IsReading
+                    && (
+                        name.EndsWith("Acl", StringComparison.Ordinal)
+                        || name.EndsWith("Policy", StringComparison.Ordinal)
+                    )
+                )
+        )
+            return false;
+        var isListing = Name.StartsWith("List", StringComparison.Ordinal) && call.Request.Method == "GET";
+        return (Key ?? (isListing ? call.Request.Query("prefix") ?? "" : null)) is { } key
+            ? key.StartsWith(scope.Prefix, StringComparison.Ordinal)
+            : IsReading
+                || Name is "CreateBucket" or "DeleteObjects"
+                || (scope.Prefix.Length == 0 && Name != "DeleteBucket");
+    }
+
+    private static string OfBucket(string verb, string part) =>
+        (verb, part) switch
+        {
+            ("Get", "") => "ListBucket",
+            ("Put", "") => "CreateBucket",
+            (_, "delete") => "DeleteObjects",
+            (_, "versions") => "ListBucketVersions",
+            (_, "uploads") => "ListBucketMultipartUploads",
+            (_, "lifecycle") => $"{verb}LifecycleConfiguration",
+            (_, "object-lock") => $"{verb}BucketObjectLockConfiguration",
+            _ => $"{verb}Bucket{Capitalized(part)}",
+        };
+
+    private static string OfObject(string verb, string part, bool hasVersion) =>
+        (verb, part) switch
+        {
+            ("Get", "uploadId") => "ListMultipartUploadParts",
+            ("Delete", "uploadId") => "AbortMultipartUpload",
+            (_, "uploadId" or "uploads") or ("Put", "") => "PutObject",
+            (_, "restore") => "RestoreObject",
+            (_, "retention") => $"{verb}ObjectRetention",
+            (_, "legal-hold") => $"{verb}ObjectLegalHold",
+            _ => $"{verb}Object{(hasVersion ? "Version" : "")}{Capitalized(part == "attributes" ? "" : part)}",
+        };
+
+    private static string Capitalized(string name) =>
+        name.Length == 0 ? "" : char.ToUpperInvariant(name[0]) + name[1..];
+
+    /// <summary>What a request does besides, by its headers.</summary>
+    private IEnumerable<string> ImpliedBy(IReadOnlyDictionary<string, string> headers)
+    {
+        if (
+            !IsReading
+            && "true".Equals(
+                headers.GetValueOrDefault("x-amz-bypass-governance-retention"),
+                StringComparison.OrdinalIgnoreCase
+            )
+        )
+            yield return "BypassGovernanceRetention";
+        if (Name is not ("PutObject" or "CreateBucket"))
+            yield break;
+        if (
+            headers.GetValueOrDefault("x-amz-acl") is "public-read" or "public-read-write" or "authenticated-read"
+            || headers.Keys.Any(name => name.StartsWith("x-amz-grant-", StringComparison.Ordinal))
+        )
+            yield return "PutObjectAcl";
+        if (headers.ContainsKey($"{ObjectLock.HeaderPrefix}mode"))
+            yield return "PutObjectRetention";
+        if (headers.ContainsKey($"{ObjectLock.HeaderPrefix}legal-hold"))
+            yield return "PutObjectLegalHold";
+    }
+}

@@ -1,0 +1,143 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Eos.Host.Authentication;
+using Eos.Kernel;
+using Microsoft.Extensions.Logging;
+
+namespace Eos.Host.Http;
+
+/// <summary>
+/// The certificate that all ports of a node show. A site's own is read again when its files change, and an automatic
+/// one is renewed with a third of its life left. A file that is wrong leaves the last good one in use. Thread-safe.
+/// </summary>
+internal sealed class ServerCertificate
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
+    private static int s_reloads;
+
+    private readonly Lock _checking = new();
+    private readonly HttpTlsSettings _settings;
+    private readonly IClock _clock;
+    private readonly ILogger _log;
+    private SslStreamCertificateContext _context;
+    private Instant _checked;
+    private string _stamp;
+    private int _reloads = s_reloads;
+
+    /// <exception cref="ConfigurationException">A file can't be read, or has not what it should.</exception>
+    public ServerCertificate(HttpTlsSettings settings, IClock clock, ILogger log)
+    {
+        (_settings, _clock, _log) = (settings, clock, log);
+        if (settings is { CertificatePath: "", AuthorityPath: "" })
+            throw new ConfigurationException("eos.http.enable-ssl needs eos.http.ssl.certificate.path");
+        Authority = settings.CertificatePath.Length == 0 ? InstanceAuthority.Read(settings.AuthorityPath) : null;
+        _stamp = StampOfFiles();
+        _context = Load();
+    }
+
+    /// <summary>Null: the certificate is a site's own.</summary>
+    public InstanceAuthority? Authority { get; }
+
+    public SslStreamCertificateContext Context
+    {
+        get
+        {
+            lock (_checking)
+            {
+                if ((_clock.Now - _checked).Duration() >= CheckInterval || _reloads != s_reloads)
+                    Check();
+                return _context;
+            }
+        }
+    }
+
+    public DateTimeOffset Expires => Context.TargetCertificate.NotAfter;
+
+    /// <summary>For protocols that begin TLS by themselves; clients show no certificate there.</summary>
+    public SslServerAuthenticationOptions Options =>
+        new() { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13, ServerCertificateContext = Context };
+
+    /// <summary>Has every certificate of the process read again, whether its files seem changed or not.</summary>
+    public static void ReloadAll() => Interlocked.Increment(ref s_reloads);
+
+    private void Check()
+    {
+        var stamp = StampOfFiles();
+        var isOld =
+            Authority is not null
+            && _context.TargetCertificate.NotAfter - _clock.Now.ToDateTimeOffset()
+                < InstanceAuthority.CertificateLife / 3;
+        var isDue = isOld || stamp != _stamp || _reloads != s_reloads;
+        (_checked, _stamp, _reloads) = (_clock.Now, stamp, s_reloads);
+        try
+        {
+            if (isDue)
+                _context = Load();
+        }
+        catch (ConfigurationException e)
+        {
+            _log.LogWarning("the former certificate stays in use: {Text}", e.Message);
+        }
+    }
+
+    private string StampOfFiles() =>
+        string.Join(
+            ' ',
+            new[] { _settings.CertificatePath, _settings.KeyPath }.Where(path => path.Length > 0).Select(StampOf)
+        );
+
+    /// <summary>Opening follows the links by which ACME clients and Kubernetes replace a file.</summary>
+    private static string StampOf(string path)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+            return $"{File.GetLastWriteTimeUtc(file).Ticks}:{RandomAccess.GetLength(file)}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    private SslStreamCertificateContext Load()
+    {
+        var path = _settings.CertificatePath;
+        try
+        {
+            var all = Authority is not null
+                ? new X509Certificate2Collection(Authority.Issue(_settings.Names, _clock.Now.ToDateTimeOffset()))
+                : Read(path);
+            var own = all.FirstOrDefault(one => one.HasPrivateKey)
+                ?? throw new ConfigurationException($"{path} holds no certificate with a private key");
+            return SslStreamCertificateContext.Create(own, all, offline: true);
+        }
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            var setting = Authority is null ? "certificate" : "names";
+            throw new ConfigurationException(
+                $"certificates of eos.http can't be read from {path}: {e.Message} (eos.http.ssl.{setting})",
+                e
+            );
+        }
+    }
+
+    private X509Certificate2Collection Read(string path)
+    {
+        var (text, password) = (File.ReadAllText(path), _settings.CertificatePassword);
+        if (!text.Contains("-----BEGIN ", StringComparison.Ordinal))
+            return X509CertificateLoader.LoadPkcs12CollectionFromFile(path, password);
+        var key = _settings.KeyPath.Length > 0 ? File.ReadAllText(_settings.KeyPath) : text;
+        var all = new X509Certificate2Collection(
+            key.Contains("ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
+                ? X509Certificate2.CreateFromEncryptedPem(text, key, password)
+                : X509Certificate2.CreateFromPem(text, key)
+        );
+        all.ImportFromPem(text);
+        return all;
+    }
+}

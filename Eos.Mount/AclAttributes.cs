@@ -1,0 +1,61 @@
+using System.Buffers.Binary;
+using Eos.Api;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// POSIX ACLs as Linux passes them in extended attributes: a version, then tag, bits and id of each entry.
+/// </summary>
+internal static class AclAttributes
+{
+    private const int Version = 2,
+        HeaderSize = 4,
+        EntrySize = 8;
+
+    /// <summary>Linux numbers the tags by powers of two, in this order. Capitals have an id.</summary>
+    private const string Tags = "uUgGmo";
+
+    /// <summary>The attribute of the instance that holds it. Null: the name is no ACL's.</summary>
+    public static string? KeyOf(string name) =>
+        name switch
+        {
+            "system.posix_acl_access" => PosixAcl.AccessKey,
+            "system.posix_acl_default" => PosixAcl.DefaultKey,
+            _ => null,
+        };
+
+    public static string? NameOf(string key) =>
+        key switch
+        {
+            PosixAcl.AccessKey => "system.posix_acl_access",
+            PosixAcl.DefaultKey => "system.posix_acl_default",
+            _ => null,
+        };
+
+    public static byte[] Encode(PosixAcl acl)
+    {
+        // Linux needs a mask beside named entries.
+        if (acl.IsExtended && acl.Find('m') is null)
+            acl = PosixAcl.Of(acl.Entries.Add(new('m', null, (acl.Mode >> 3) & 7)));
+        var bytes = new FuseAnswer().U32(Version);
+        foreach (var entry in acl.Entries)
+        {
+            var tag = 1u << Tags.IndexOf(entry.Id is null ? entry.Tag : char.ToUpperInvariant(entry.Tag));
+            bytes = bytes.U32(tag | (entry.Bits << 16)).U32(entry.Id ?? uint.MaxValue);
+        }
+        return bytes.Bytes.ToArray();
+    }
+
+    /// <summary>The kernel has validated the bytes.</summary>
+    public static PosixAcl Decode(ReadOnlySpan<byte> bytes)
+    {
+        var entries = new List<PosixAclEntry>();
+        for (var at = HeaderSize; at + EntrySize <= bytes.Length; at += EntrySize)
+        {
+            var tag = Tags[Math.Min(Tags.Length - 1, int.TrailingZeroCount(bytes[at]))];
+            var id = BinaryPrimitives.ReadUInt32LittleEndian(bytes[(at + 4)..]);
+            entries.Add(new(char.ToLowerInvariant(tag), char.IsUpper(tag) ? id : null, bytes[at + 2] & 7u));
+        }
+        return PosixAcl.Of(entries);
+    }
+}

@@ -1,0 +1,42 @@
+using Eos.Api;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// Shows the files of a user of the instance as those of the Unix account that has mounted with his login. The kernel
+/// and programs such as git compare owners with the ids of their process.
+/// </summary>
+internal sealed record LocalIds(Owner Stored, Owner Local)
+{
+    public static readonly LocalIds Same = new(default, default);
+
+    /// <summary>Same, unless the client has a login of `eos login` and serves one user.</summary>
+    public static async Task<LocalIds> ReadAsync(Client.EosClient client, bool allowsOthers)
+    {
+        if (allowsOthers || !LoginText.IsOne(client.Claim.Token))
+            return Same;
+        var who = (
+            await client.AskAsync<Report>(head => new Administer(head, "whoami", "", [], NoOptions), default)
+        ).Records[0];
+        return new(new(IdOf("uid"), IdOf("gid")), new(Libc.Uid, Libc.Gid));
+
+        uint IdOf(string key) => uint.Parse(who[key]!, System.Globalization.CultureInfo.InvariantCulture);
+    }
+
+    public uint? StoredUid(uint? uid) => uid == Local.Uid ? Stored.Uid : uid;
+
+    public uint? StoredGid(uint? gid) => gid == Local.Gid ? Stored.Gid : gid;
+
+    public Entry Show(Entry entry)
+    {
+        var (uid, gid) = entry.Attributes.Owner;
+        var shown = new Owner(uid == Stored.Uid ? Local.Uid : uid, gid == Stored.Gid ? Local.Gid : gid);
+        return shown == entry.Attributes.Owner
+            ? entry
+            : entry with
+            {
+                Attributes = entry.Attributes with { Owner = shown },
+            };
+    }
+}
