@@ -1,8 +1,9 @@
 # Three nodes on one machine. Run from the repository root:
 #   ./eos package
 #   docker compose -f deploy/compose.yaml up -d
-#   docker compose -f deploy/compose.yaml exec node1 eos qdb ls
-# Redirects use these host names, so clients must be on the same network.
+#   docker compose -f deploy/compose.yaml logs node1     # shows the administrator's invitation
+# S3, WebDAV and the console work through node1's published ports. Other clients are redirected to the nodes' host
+# names, so they must be on the same network.
 name: eos
 
 x-node: &node
@@ -20,28 +21,38 @@ x-joining: &joining
   depends_on:
     node1:
       condition: service_started
-  command:
-    - sh
-    - -ec
-    - >-
-      [ -f "$$EOS_DATA/keytab" ] || eos server --data "$$EOS_DATA" --host "$$(hostname)" --init
-      --join "$$(eos --socket /run/eos/socket node token)";
-      exec eos server --data "$$EOS_DATA" --no-token
+  environment:
+    EOS_JOIN_SOCKET: /run/first/socket
 
 services:
   node1:
     <<: *node
     hostname: node1
-    command: eos server --data /var/lib/eos --host node1 --set eos.socket.path=/run/eos/socket --no-token
+    command: --host node1 --tls --posix --set eos.http.public-url=https://localhost:8443
+    environment:
+      EOS_ADMIN_USER: ${EOS_ADMIN_USER:-admin}
+      EOS_ADMIN_PASSWORD: ${EOS_ADMIN_PASSWORD:-}
+      EOS_S3_ACCESS_KEY: ${EOS_S3_ACCESS_KEY:-}
+      EOS_S3_SECRET_KEY: ${EOS_S3_SECRET_KEY:-}
+      EOS_S3_BUCKETS: ${EOS_S3_BUCKETS:-}
+    ports:
+      - "1094-1095:1094-1095"
+      - "8000-8003:8000-8003"
+      - "8443-8445:8443-8445"
+      # for administrators
+      - "127.0.0.1:2552:2552"
+      - "127.0.0.1:7777:7777"
     volumes: ["node1:/var/lib/eos", "socket:/run/eos"]
   node2:
     <<: *joining
     hostname: node2
-    volumes: ["node2:/var/lib/eos", "socket:/run/eos"]
+    command: --host node2
+    volumes: ["node2:/var/lib/eos", "socket:/run/first"]
   node3:
     <<: *joining
     hostname: node3
-    volumes: ["node3:/var/lib/eos", "socket:/run/eos"]
+    command: --host node3
+    volumes: ["node3:/var/lib/eos", "socket:/run/first"]
 
 volumes:
   node1:

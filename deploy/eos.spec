@@ -1,0 +1,59 @@
+# deploy/package defines eos_version, and eos_tree with the files.
+%global __os_install_post %{nil}
+%global _build_id_links none
+%global _binary_payload w3.gzdio
+%global debug_package %{nil}
+
+Name: eos
+Version: %{eos_version}
+Release: 1
+Summary: Distributed file store: node and command line
+License: Apache-2.0
+AutoReqProv: no
+Requires: ca-certificates, glibc >= 2.27, libgcc, libstdc++, openssl-libs
+Requires(pre): shadow-utils
+Recommends: fuse3
+Suggests: autofs, krb5-libs, xrootd-client
+
+%description
+Eos stores files on many disks and shows them as one directory tree. This package has the program
+eos with its own .NET runtime, and a service that is not started until you enable it.
+
+%install
+cp -al %{eos_tree}/etc %{eos_tree}/usr %{buildroot}
+mv %{buildroot}/usr/share/zsh/vendor-completions %{buildroot}/usr/share/zsh/site-functions
+
+%pre
+getent passwd eos >/dev/null || useradd --system --user-group --home-dir /var/lib/eos --shell /sbin/nologin eos
+
+# A running node is not restarted, because nodes must be upgraded one at a time.
+%post
+[ -d /var/lib/eos ] || install -d -m 700 -o eos -g eos /var/lib/eos
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+  ! systemctl is-active --quiet eos || echo "eos: restart the node now: /usr/share/doc/eos/docs/guides/upgrade.md"
+fi
+
+%preun
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+  systemctl stop 'eos-mount@*'
+  systemctl disable eos-mount@.service
+  systemctl disable --now eos
+fi
+
+# The data and the eos user that owns it are kept.
+%postun
+[ ! -d /run/systemd/system ] || systemctl daemon-reload
+
+%files
+%dir /etc/eos
+%config(noreplace) /etc/eos/*
+/usr/bin/eos
+/usr/lib/eos
+/usr/lib/systemd/system/*
+/usr/sbin/mount.fuse.eos
+/usr/share/bash-completion/completions/eos
+/usr/share/doc/eos
+/usr/share/fish/vendor_completions.d/eos.fish
+/usr/share/man/man1/eos.1.gz
+/usr/share/zsh/site-functions/_eos
