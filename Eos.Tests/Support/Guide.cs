@@ -9,6 +9,7 @@ internal static class Guide
     public const string Folder = "docs/guides/";
     public const string Backup = Folder + "backup.md";
     public const string ConnectClients = Folder + "connect-clients.md";
+    public const string FirstDay = Folder + "first-day.md";
     public const string Grow = Folder + "grow.md";
     public const string ImportData = Folder + "import-data.md";
     public const string Install = Folder + "install.md";

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Configuration;
 using Eos.Host;
 using Eos.Host.Http;
@@ -11,6 +13,9 @@ namespace Eos.Tests.Unit;
 public sealed class ListeningTests : IDisposable
 {
     /// <summary>deploy/node1.conf as it was first offered: whoever has it keeps what it opens.</summary>
+    /// <summary>Stands for all interfaces, of both families where the machine has IPv6.</summary>
+    private const string All = "*";
+
     private const string FirstOffered = """
         eos {
           instance = prod
@@ -36,9 +41,12 @@ public sealed class ListeningTests : IDisposable
     [InlineData("eos.instance = mine", "127.0.0.1", "127.0.0.1", "127.0.0.1")]
     [InlineData("eos.http.bind = 0.0.0.0", "127.0.0.1", "0.0.0.0", "127.0.0.1")]
     [InlineData("eos.resp.bind = 10.0.0.1", "127.0.0.1", "127.0.0.1", "10.0.0.1")]
-    [InlineData("eos.node.host = host1", "host1", "0.0.0.0", "0.0.0.0")]
-    [InlineData("eos { node.host = host1, http.bind = 127.0.0.1 }", "host1", "127.0.0.1", "0.0.0.0")]
-    [InlineData(FirstOffered, "host1.example.org", "0.0.0.0", "0.0.0.0")]
+    [InlineData("eos.node.host = 127.0.0.1", "127.0.0.1", "0.0.0.0", "0.0.0.0")]
+    [InlineData("eos.node { host = host1, bind = 127.0.0.2 }", "127.0.0.2", "127.0.0.2", "127.0.0.2")]
+    [InlineData("eos.node.host = 192.0.2.1", All, All, All)]
+    [InlineData("eos.node.host = 127.0.1.1", "127.0.1.1", "0.0.0.0", "0.0.0.0")]
+    [InlineData("eos { node.host = host1, http.bind = 127.0.0.1 }", All, "127.0.0.1", All)]
+    [InlineData(FirstOffered, All, All, All)]
     public void A_node_listens_for_others_once_it_has_a_name_for_them(
         string text,
         string remoting,
@@ -50,7 +58,13 @@ public sealed class ListeningTests : IDisposable
         using var data = DataFolder.Take(_folder.Of("data"));
         var options = new HostOptions(data.Path, "node1", ["qdb", "mgm", "fst"], [], _folder.Of("node.conf"), []);
         var config = NodeConfig.Build(options, data);
+        var all = NodeAddresses.TryListen(IPAddress.IPv6Any, 0) == SocketError.Success ? "::" : "0.0.0.0";
+        (remoting, http, redis) = (remoting.Replace(All, all), http.Replace(All, all), redis.Replace(All, all));
         Assert.Equal(remoting, config.GetString("akka.remote.dot-netty.tcp.hostname"));
+        Assert.Equal(
+            config.GetString("eos.node.host", "127.0.0.1"),
+            config.GetString("akka.remote.dot-netty.tcp.public-hostname", "") is { Length: > 0 } name ? name : remoting
+        );
         Assert.Equal(http, HttpSettings.From(new Settings(config, "eos.http")).Bind);
         Assert.Equal(redis, RespSettings.From(new Settings(config, "eos.resp")).Bind);
     }

@@ -67,7 +67,7 @@ public sealed class HostingTests : IDisposable
 
         Assert.Contains("in use by another process", await RefusalAsync(akka => akka.WithEos(Data)));
         Assert.Contains(
-            "address already in use",
+            $"port {port} is in use by another process (eos.http.fst-port)",
             await RefusalAsync(akka =>
                 akka.WithEos(_folder.Of("data2")).AddHocon($"eos.http.fst-port = {port}", HoconAddMode.Append)
             )

@@ -37,14 +37,14 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     [ChromiumFact]
     public async Task A_user_uploads_shares_renames_deletes_and_restores_and_is_offered_no_administration()
     {
-        const string home = "/eos/dev/home";
+        const string home = "/eos/dev/own";
         await eos.EosAsync("mkdir", home);
         await eos.EosAsync("chown", ConsoleInstance.User, home);
         await eos.EosAsync("chmod", "700", home);
         await eos.EosAsync("attr", "set", "sys.versioning=3", home);
         await eos.EosAsync("recycle", "config", "--add-bin", home);
         await using var tab = await eos.LogInAsync(ConsoleInstance.User);
-        Assert.Equal(["Disks", "Files", "People"], (await tab.TextOfAsync("nav a")).Split('\n'));
+        Assert.Equal(["Disks", "Files", "Buckets", "People"], (await tab.TextOfAsync("nav a")).Split('\n'));
 
         await tab.GoAsync(Files(home));
         var bytes = HttpFiles.Bytes(1, 3 << 20);

@@ -12,7 +12,17 @@ namespace Eos.Tests.Processes;
 public sealed class ConsoleRouteTests(ConsoleInstance eos)
 {
     /// <summary>All other routes are for administrators, so a new one is tried below until it is named here.</summary>
-    private static readonly string[] OfEverybody = ["session", "files", "bin", "spaces", "tokens/issue", "s3"];
+    private static readonly string[] OfEverybody =
+    [
+        "session",
+        "files",
+        "bin",
+        "spaces",
+        "tokens/issue",
+        "s3",
+        "buckets",
+        "credentials",
+    ];
 
     [Fact]
     public async Task An_ordinary_user_is_refused_each_route_of_administrators_and_nothing_changes()
@@ -21,7 +31,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         using var user = await eos.ClientAsync(ConsoleInstance.User);
         var before = await eos.EosAsync("config", "dump");
         var routes = ConsoleRoutes
-            .All.Where(route => route.Name is not ("disks" or "quota"))
+            .All.Where(route => route.Name is not ("disks" or "quota" or "users" or "teams"))
             .Where(route => !OfEverybody.Any(name => NamespaceCall.IsWithin(route.Name, name)));
 
         foreach (var route in routes)

@@ -29,6 +29,11 @@ public sealed class InstanceInMemory
                     .Where(r => r.Key.StartsWith(read.Prefix, StringComparison.Ordinal))
                     .ToImmutableSortedDictionary(StringComparer.Ordinal)
             );
+        if (request is InstanceProtocol.WriteRows write)
+        {
+            Store(write.Rows);
+            return new InstanceProtocol.RowWritten();
+        }
         var change = (InstanceProtocol.Change)request;
         if (State.Recent.Contains(change.Op.ToString()))
             return new InstanceProtocol.Changed(State);
@@ -37,8 +42,7 @@ public sealed class InstanceInMemory
             return new InstanceProtocol.NotChanged(refusal);
         if (InstanceRows.Effective(State, revision) is { } effective)
         {
-            foreach (var (row, value) in InstanceRows.Write(State, effective, change.Op, now, 1000))
-                _rows = value is null ? _rows.Remove(row) : _rows.SetItem(row, value);
+            Store(InstanceRows.Write(State, effective, change.Op, now, 1000));
             State = InstanceRows.Read(
                 State.Version + 1,
                 _rows
@@ -47,5 +51,11 @@ public sealed class InstanceInMemory
             );
         }
         return new InstanceProtocol.Changed(State);
+    }
+
+    private void Store(ImmutableSortedDictionary<string, string?> rows)
+    {
+        foreach (var (row, value) in rows)
+            _rows = value is null ? _rows.Remove(row) : _rows.SetItem(row, value);
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Eos.Fst;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -51,7 +52,7 @@ public sealed partial class NamespaceInMemory
             OwnIds = _ownIds,
             IsLearning = IsLearning,
             Instance = () => Instance.State,
-            Users = () => Users,
+            Users = () => Users.With(AccountBook.Of(Instance.State)),
             Locations = _locations,
             Deletion = DeletionGate,
         };

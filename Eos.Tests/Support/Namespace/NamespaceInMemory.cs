@@ -165,7 +165,7 @@ public sealed partial class NamespaceInMemory : IClock
     {
         var claim = request.Head.Claim;
         var book = VidBook.Parse(Instance.State.Section(VidBook.Section));
-        var who = ClaimRules.Identify(claim, book, Users, Facts.SigningKeys()!, Facts).Who;
+        var who = ClaimRules.Identify(claim, book, Facts.Users(), Facts.SigningKeys()!, Facts).Who;
         return Routes.FindOperation(request, who, Facts with { PublicAccessLevel = book.PublicAccessLevel })!;
     }
 

@@ -109,6 +109,7 @@ internal sealed class EosNodes : IAsyncDisposable
             which.Select(i =>
                 _nodes[i]
                     .StartAsync([
+                        .. _more,
                         .. Places.SelectMany(place => new[] { "--member", place }),
                         .. i < _gateways ? [] : (string[])["--roles", "fst"],
                         .. (Links?.SettingsOf(i) ?? [("akka.remote.dot-netty.tcp.port", $"{_ports[i]}")]).SelectMany(
@@ -126,7 +127,6 @@ internal sealed class EosNodes : IAsyncDisposable
                         "eos.fst.report-interval=500ms",
                         "--set",
                         "eos.journal.session.duration=5s",
-                        .. _more,
                     ])
             )
         );

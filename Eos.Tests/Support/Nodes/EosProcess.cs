@@ -76,7 +76,7 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
             "--set",
             "eos.s3.port=0",
         ];
-        _process = Child.Start(Program, ["--data", Data, "--name", name, .. more, .. ports], Environment);
+        _process = Child.Start(Program, ["--data", Data, "--name", name, .. ports, .. more], Environment);
         _process.EnableRaisingEvents = true;
         _process.Exited += (_, _) =>
             up.TrySetException(new InvalidOperationException($"the node ended with {_process.ExitCode}\n{Log}"));

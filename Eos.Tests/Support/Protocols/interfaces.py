@@ -61,6 +61,7 @@ class Node:
     def start(self):
         run("eos", "up", "--nodes", 1, "--fs", 6)
         self.at = dict(re.findall(r"(\w+)=(\S+)", run("eos", "status").decode()))
+        run("eos", "user", "add", "colleague", "--uid", COLLEAGUE)
         made = admin(
             *[f"space config default space.{key}" for key in ("wfe=on", "lru=on", "lru.interval=2")],
             *[f"vid set map -https key:of-{uid} vuid:{uid} vgid:{uid}" for uid in USERS],

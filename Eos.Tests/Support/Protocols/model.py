@@ -8,12 +8,12 @@ It ends at the first fault, which it shrinks to a short script. With --all it na
 import collections, glob, json, os, random, re, sys, tempfile, time, types
 from interfaces import *
 
-FEATURES = "s3-versions eos-versions bin lock quota tape min-size lru lifecycle links erasure drain".split()
+FEATURES = "s3-versions eos-versions bin lock quota tape min-size lru lifecycle links erasure drain posix".split()
 KEYS = ["a", "b", "d/a", "d/b"]
 STEPS = 40
 ACTIONS = dict(write=8, write_parts=3, append=3, remove=3, rename=3, read=4, save=2, link=2, unlink=1, deny=1, share=1)
 ACTIONS |= dict(move_folder=1, prune=1, undo=0.4, replace_tree=0.5, guess=0.5, skip=0.5, ban=0.3, expire=0.2)
-ACTIONS |= dict(discard=0.7)
+ACTIONS |= dict(discard=0.7, hide=1, forbid=0.5, disable=0.3)
 
 
 class Fault(Exception):
@@ -92,6 +92,7 @@ class Run:
             "lru": [f"attr set 'sys.lru.expire.match=old.*:1s' {top}"],
             "erasure": [f"attr set sys.forced.layout=rs:2+1 {top}"],
             "drain": ["fs config 1 configstatus=drain"],
+            "posix": [f"permissions posix --yes {top}"],
         }
         made = admin(
             f"attr set sys.acl=u:{OWNER}:rwx,u:{COLLEAGUE}:rwx {top}",
@@ -242,6 +243,37 @@ class Run:
         self.is_shared = not self.is_shared
         rule = f"u:{COLLEAGUE}={'rwx' if self.is_shared else ''}"
         admin(f"acl --sys {rule} {self.top}", f"acl --sys {rule} {self.top}/d")
+
+    def require_closed(self, key, interfaces):
+        """The colleague reads the file by none of the interfaces, and the owner by all."""
+        for by in interfaces:
+            self.expect(False, self.by[by].read, COLLEAGUE, self.path(key))
+            self.expect(True, self.by[by].read, OWNER, self.path(key))
+
+    def hide(self, _, __, key, *___):
+        if "posix" in self.on and key in self.files and "lock" not in self.on:
+            admin(f"chown {OWNER} {self.path(key)}", f"chmod 600 {self.path(key)}")
+            self.require_closed(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
+            for by in "s3", "dav", "a":
+                self.expect(False, self.by[by].write, COLLEAGUE, self.path(key), b"overwritten")
+            admin(f"chmod 644 {self.path(key)}")
+
+    def forbid(self, _, __, key, *___):
+        """A Deny of the bucket's policy counts by every interface."""
+        if key in self.files:
+            resource = f"arn:aws:s3:::{self.path(key).removeprefix(BUCKETS + '/')}"
+            rule = dict(Effect="Deny", Principal={"AWS": str(COLLEAGUE)}, Action="s3:GetObject", Resource=resource)
+            self.s3.call(OWNER, "PUT", self.top + "/", json.dumps(dict(Statement=[rule])), "policy")
+            self.require_closed(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
+            self.s3.call(OWNER, "DELETE", self.top + "/", signed="policy")
+
+    def disable(self, _, __, key, *___):
+        if key in self.files:
+            admin("user disable colleague")
+            try:
+                self.require_closed(key, ["s3", "http", "dav"])
+            finally:
+                admin("user enable colleague")
 
     def move_folder(self, *_):
         is_locked = "lock" in self.on and any(key.startswith("d/") for key, _ in self.versions)

@@ -169,7 +169,7 @@ public class ServiceInstance : IAsyncLifetime
     }
 
     internal Task WriteRowAsync(string key, string value) =>
-        _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRow(key, value), Eventually.Timeout);
+        _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRows(key, value), Eventually.Timeout);
 
     /// <summary>Entries of the group's log so far.</summary>
     internal async Task<long> CountEntriesAsync() => (long)(await _nodes.DescribeAsync()).Log.Committed.Value;

@@ -152,7 +152,10 @@ public sealed class RosterVerbsTests
         var request = new Administer(_eos.Head(), args[0], args[1], [.. args[2..]], flags);
         var root = VirtualIdentity.Nobody("localhost", "") with { Caller = Caller.Root };
         var facts = new AdminFacts(request, root, _eos.Instance.State, _eos.View, _eos.Now, _eos.Settings);
-        return Assert.IsType<AdminVerdict.Consult>(AdminTable.Decide(facts)).Decide(roster) switch
+        var verdict = AdminTable.Decide(facts);
+        if (verdict is AdminVerdict.Read rows)
+            verdict = rows.Decide(NoOptions);
+        return Assert.IsType<AdminVerdict.Consult>(verdict).Decide(roster) switch
         {
             AdminVerdict.Amend amend => $"changes: {amend.Revision.Note}",
             AdminVerdict.No no => $"{no.Why.Why}: {no.Why.Text}",

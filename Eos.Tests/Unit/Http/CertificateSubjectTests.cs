@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Eos.Host.Authentication;
 using Eos.Host.Http;
 using Eos.Kernel;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.Http;
 
@@ -62,17 +63,10 @@ public sealed class CertificateSubjectTests
         var on = ConfigurationFactory.ParseString("eos.http.enable-ssl = on").WithFallback(Settings.Reference);
         Assert.NotNull(HttpSettings.From(new Settings(on, "eos.http")).Tls);
         Assert.Null(HttpSettings.From(new Settings(Settings.Reference, "eos.http")).Tls);
-        Assert.Contains(
-            "certificate.path",
-            Assert
-                .Throws<ConfigurationException>(() => HttpTls.CreateOptions(new HttpTlsSettings(0, "", "", "")))
-                .Message
-        );
-        Assert.Contains(
-            "/none",
-            Assert
-                .Throws<ConfigurationException>(() => HttpTls.CreateOptions(new HttpTlsSettings(0, "/none", "", "")))
-                .Message
-        );
+        Assert.Contains("certificate.path", Assert.Throws<ConfigurationException>(() => Open("")).Message);
+        Assert.Contains("/none", Assert.Throws<ConfigurationException>(() => Open("/none")).Message);
     }
+
+    private static ServerCertificate Open(string path) =>
+        new(new HttpTlsSettings(0, path, "", ""), SystemClock.Instance, NullLogger.Instance);
 }

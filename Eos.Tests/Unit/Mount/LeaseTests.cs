@@ -33,13 +33,22 @@ public sealed class LeaseTests : IClock
         var file = See(_nodes.Tick());
         Assert.Null(LifeOf(file));
 
-        Now += TimeSpan.FromMinutes(1);
+        Now += TimeSpan.FromSeconds(40);
         _book.NoteChange(Directory + 1);
         Renew();
         Assert.Equal(Cache, LifeOf(file));
         Assert.Null(_leases.LifeOf(file, new EosClient(null!, Claim.Nobody)));
 
         _book.NoteChange(Directory);
+        Renew();
+        Assert.Null(LifeOf(file));
+    }
+
+    [Fact]
+    public void What_was_seen_is_asked_for_again_within_a_minute_because_credentials_end()
+    {
+        var file = See(_nodes.Tick());
+        Now += TimeSpan.FromSeconds(50);
         Renew();
         Assert.Null(LifeOf(file));
     }

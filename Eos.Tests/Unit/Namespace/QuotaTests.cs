@@ -28,7 +28,7 @@ public sealed class QuotaTests
 
     /// <summary>Scenario 84.</summary>
     [Fact]
-    public void A_limit_is_set_at_a_path_that_is_given_as_an_option_only()
+    public void A_limit_is_set_at_a_path_that_is_an_option_or_the_last_argument()
     {
         Assert.Equal(
             [
@@ -37,7 +37,10 @@ public sealed class QuotaTests
             ],
             Set("u=99", "v=1T", "i=1M")
         );
-        Assert.Equal(Errno.Invalid, Refusal("quota", "set", [T], "u=99", "v=1T"));
+        var options = NoOptions.Add("u", "99").Add("v", "1TB");
+        var report = Assert.IsType<Report>(_eos.Do(h => new Administer(h, "quota", "set", [T], options)));
+        Assert.Equal("success: updated volume quota for uid=99 for node /eos/dev/t/", Assert.Single(report.Lines));
+        Assert.Equal(Errno.Invalid, Refusal("quota", "set", [], "u=99", "v=1T"));
         Assert.Equal(Errno.NoEntry, Refusal("quota", "set", [], "u=99", "v=1T", "p=/doesnotexist"));
         Assert.Equal(Errno.Invalid, Refusal("quota", "set", [], "u=99", $"p={T}"));
         Assert.Equal(Errno.Invalid, Refusal("quota", "set", [], "u=99", "g=99", "v=1", $"p={T}"));

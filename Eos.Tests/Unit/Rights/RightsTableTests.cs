@@ -44,7 +44,14 @@ public sealed class RightsTableTests
         ["route ls"] = "",
         ["s3 key"] = "authenticated users manage their own keys; root manages all",
         ["token"] = "requires ownership of the path or the `t` flag; not with a token",
-        ["who"] = "",
+        ["team ls"] = "requires a login",
+        ["user credentials"] = "their own, after a login; all for root and sudoers",
+        ["user logout"] = "requires the credential of `eos login`",
+        ["user ls"] = "requires a login",
+        ["user names"] = "requires a login",
+        ["user revoke"] = "same as `user credentials`",
+        ["user show"] = "requires a login",
+        ["who"] = "requires a login",
         ["whoami"] = "",
     };
 

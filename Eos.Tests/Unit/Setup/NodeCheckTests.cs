@@ -100,7 +100,7 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     private HostOptions OptionsOf(string[] more) =>
-        HostOptions.Parse(["--data", _folder.Of("data"), .. more, .. AnyPorts]);
+        HostOptions.Parse(["--data", _folder.Of("data"), .. AnyPorts, .. more]);
 
     private async Task<HostOptions> SetUpAsync(params string[] more)
     {

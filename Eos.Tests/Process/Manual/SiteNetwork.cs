@@ -1,0 +1,133 @@
+using System.Text.RegularExpressions;
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>A test that needs network namespaces, and these programs.</summary>
+public sealed class SiteFactAttribute : FactAttribute
+{
+    public SiteFactAttribute(params string[] programs) =>
+        Skip = SiteNetwork.IsPossible
+            ? Child.Missing($"needs the programs {string.Join(", ", programs)}", programs)
+            : "needs root, /dev/fuse and network namespaces";
+}
+
+/// <summary>The instance of the guide "The first day", on machines that <c>site.sh</c> makes of namespaces.</summary>
+public sealed partial class SiteNetwork : IAsyncLifetime
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    private readonly TemporaryFolder _folder = new();
+    private NodeProcess? _shell;
+    private int _scripts;
+
+    public static bool IsPossible { get; } = MountedInstance.CanMount && CanMakeNamespaces();
+
+    /// <summary>The invitation links, by user.</summary>
+    public Dictionary<string, string> Links { get; } = [];
+
+    /// <summary>The lines that the administrator has typed, on all machines together.</summary>
+    public int TypedLines { get; private set; }
+
+    public async Task InitializeAsync()
+    {
+        if (!IsPossible)
+            return;
+        var repository = Path.GetDirectoryName(RepositoryFile.Path("eos"))!;
+        _shell = NodeProcess.Start(
+            "the site",
+            "unshare",
+            [
+                "-nmpf",
+                "--kill-child",
+                "--mount-proc",
+                "bash",
+                RepositoryFile.Path("Eos.Tests/Support/Site/site.sh"),
+                _folder.Path,
+                Child.PathOf(""),
+                repository,
+            ]
+        );
+        await _shell.Heard(line => line == "ready", Limit, "the network");
+        foreach (Match user in Invitation().Matches(await FollowAsync(Guide.FirstDay, "Set up the instance")))
+            Links[user.Groups[1].Value] = user.Groups[2].Value;
+        await RunAsync(
+            """
+            openssl x509 -in host1/lib/eos/authority.pem -out ca.pem
+            three() { [ "$(admin fs ls -m | grep -c 'stat.active=online')" = 3 ]; }
+            soon three
+            for host in host1 host2 host3; do soon web https://$host:8445/minio/health/ready; done
+            """
+        );
+    }
+
+    public async Task DisposeAsync()
+    {
+        if (_shell is not null)
+            await _shell.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    /// <summary>Runs the administrator's lines below a heading, each on the machines that its comment names.</summary>
+    public async Task<string> FollowAsync(string page, string heading)
+    {
+        var printed = "";
+        foreach (var line in Guide.Section(page, heading))
+        foreach (
+            var host in line.Contains("# on each")
+                ? ["host1", "host2", "host3"]
+                : (string[])[line.Split("# on ").ElementAtOrDefault(1) ?? "host1"]
+        )
+        {
+            var token = Token().Matches(printed).LastOrDefault()?.Value ?? "";
+            printed += await RunAsync($"on {host} {line.Replace("TOKEN", token)}");
+            TypedLines++;
+        }
+        return printed;
+    }
+
+    /// <summary>Runs the lines below a heading on the laptop, for a user in place of Ann.</summary>
+    public Task<string> FollowAsync(string page, string heading, string user) =>
+        RunAsync(
+            $"""
+            as {user} sh -c 'echo "notes of {user}" >notes.txt'
+            cat >lines <<'LINES'
+            {string.Join('\n', Guide.Section(page, heading)).Replace("/ann", $"/{user}").Replace("LINK", Links[user])}
+            LINES
+            echo "{user}'s password" | as {user} bash -e /mnt/lines
+            """
+        );
+
+    /// <summary>Runs lines of bash on the laptop, all of which must succeed.</summary>
+    public async Task<string> RunAsync(string lines)
+    {
+        var script = $"script{++_scripts}";
+        await File.WriteAllTextAsync(_folder.Of(script), lines + "\n");
+        var done = await _shell!.Ask(script, "done", Limit);
+        var output = await File.ReadAllTextAsync(_folder.Of($"{script}.out"));
+        if (done == "done 0")
+            return output;
+        var logs = Directory
+            .GetDirectories(_folder.Path)
+            .Select(host => Path.Combine(host, "log"))
+            .Where(File.Exists)
+            .SelectMany(log => File.ReadLines(log).Where(line => !line.StartsWith("[INFO]")).TakeLast(10));
+        Assert.Fail(
+            $"{done}: {await File.ReadAllTextAsync(_folder.Of($"{script}.err"))}\n{output}\n{string.Join('\n', logs)}"
+        );
+        return "";
+    }
+
+    private static bool CanMakeNamespaces() =>
+        Child
+            .RunAsync("sh", ["-c", "unshare -nmpf --mount-proc ip link add site type bridge"])
+            .GetAwaiter()
+            .GetResult()
+            .Code == 0;
+
+    [GeneratedRegex(@"^(\w+) (https://\S+)$", RegexOptions.Multiline)]
+    private static partial Regex Invitation();
+
+    [GeneratedRegex(@"eosjoin:\S+")]
+    private static partial Regex Token();
+}

@@ -1,0 +1,64 @@
+using System.Security.Cryptography.X509Certificates;
+using Eos.Host.Authentication;
+using Eos.Host.Http;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Eos.Tests.Unit.Setup;
+
+public sealed class ServerCertificateTests : IClock, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public ServerCertificateTests() => InstanceAuthority.Create(_folder.Of("authority"), "dev", Now.ToDateTimeOffset());
+
+    public Instant Now { get; private set; } = SystemClock.Instance.Now;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void An_automatic_certificate_is_renewed_before_it_expires()
+    {
+        var certificate = Open(
+            SettingsFor("") with
+            {
+                AuthorityPath = _folder.Of("authority"),
+                Names = ["host1", "10.0.0.1"],
+            }
+        );
+        var first = certificate.Expires;
+        Now += TimeSpan.FromDays(59);
+        Assert.Equal(first, certificate.Expires);
+        Now += TimeSpan.FromDays(2);
+        Assert.Equal(first.AddDays(61), certificate.Expires);
+        Assert.True(certificate.Context.TargetCertificate.MatchesHostname("host1"));
+        Assert.True(certificate.Context.TargetCertificate.MatchesHostname("10.0.0.1"));
+    }
+
+    [Fact]
+    public void Changed_PEM_files_are_read_again_and_damaged_ones_leave_the_former_certificate()
+    {
+        Write("first");
+        var certificate = Open(SettingsFor(_folder.Of("cert")) with { KeyPath = _folder.Of("key") });
+        Write("the-second-host");
+        Now += TimeSpan.FromSeconds(3);
+        Assert.True(certificate.Context.TargetCertificate.MatchesHostname("the-second-host"));
+
+        File.WriteAllText(_folder.Of("key"), "damaged");
+        Now += TimeSpan.FromSeconds(3);
+        Assert.True(certificate.Context.TargetCertificate.MatchesHostname("the-second-host"));
+    }
+
+    private static HttpTlsSettings SettingsFor(string path) => new(0, path, "", "");
+
+    private ServerCertificate Open(HttpTlsSettings settings) => new(settings, this, NullLogger.Instance);
+
+    private void Write(string host)
+    {
+        using var issued = InstanceAuthority.Read(_folder.Of("authority")).Issue([host], Now.ToDateTimeOffset());
+        using var key = issued.GetECDsaPrivateKey()!;
+        File.WriteAllText(_folder.Of("cert"), issued.ExportCertificatePem().ReplaceLineEndings("\r\n"));
+        File.WriteAllText(_folder.Of("key"), key.ExportPkcs8PrivateKeyPem());
+    }
+}
