@@ -220,7 +220,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             EOS_ADMIN_USER=boss EOS_ADMIN_PASSWORD_FILE=/mnt/box/password EOS_S3_ACCESS_KEY=first-key \
               EOS_S3_SECRET_KEY=the-secret-of-the-first-key EOS_S3_BUCKETS=logs,photos \
               on box repository/deploy/container-entrypoint --bind 0.0.0.0 --posix >box/log 2>&1 & node=$!
-            trap 'kill $node' EXIT
+            trap 'kill $node; wait $node' EXIT
             soon grep -q 'boss is set up' box/log
             export S3=http://box:8003
             has photos "$(s3 box s3 ls)"
@@ -228,6 +228,30 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             fails 403 web http://box:8003/logs/first
             on box as boss eos login http://localhost:8000 --user boss <box/password
             on box as boss eos user add second
+            """
+        );
+
+    [SiteFact("curl")]
+    public Task A_node_of_localhost_gets_a_name_of_IPv6_and_one_behind_NAT_and_survives_SIGHUP() =>
+        site.RunAsync(
+            """
+            start() { on box eos server --data /srv/tried --no-token --set eos.raft.timeouts=relaxed "$@" >>box/log 2>&1 & node=$!; }
+            stop() { kill $node; wait $node; }
+            tried() { on box eos --socket /srv/tried/socket "$@"; }
+            rename() { on box eos restore /srv/tried/qdb/main --data /srv/tried --cluster "$2" --host "$1"; }
+            start; echo kept >kept; soon tried cp kept /eos/dev/kept; stop
+            fails 'eos restore' on box eos server --data /srv/tried --host fd00::4
+
+            on box ip addr add fd00::4/128 dev lo
+            rename fd00::4 second; start
+            soon on box curl -fsL 'http://[fd00::4]:8000/eos/dev/kept'
+            kill -HUP $node
+            is kept "$(tried cat /eos/dev/kept)"
+            stop
+
+            rename 10.8.0.4 third; start; trap 'kill $node; wait $node' EXIT
+            soon curl -fsI http://box:8002/eos/dev/kept
+            has 10.8.0.4:2552 "$(tried qdb ls)"
             """
         );
 }

@@ -16,7 +16,7 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
     public void Dispose() => _folder.Dispose();
 
     [XRootDFact]
-    public async Task Mv_replaces_what_rename_replaces_and_moves_nothing_into_a_directory()
+    public async Task Mv_replaces_what_rename_replaces_and_moves_into_a_directory_only_with_a_final_slash()
     {
         await StoreAsync("/eos/dev/mv/f", "old");
         await StoreAsync("/eos/dev/mv/full/f.tmp", "new");
@@ -35,6 +35,8 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
         Assert.Equal("", await MoveAsync("full", "empty"));
         Assert.Equal("", await MoveAsync("empty", "empty"));
         Assert.Equal("/eos/dev/mv/empty/stays", await _tools.AskAsync("ls", "/eos/dev/mv/empty"));
+        Assert.Equal("", await MoveAsync("link", "empty/"));
+        Assert.Equal("new", await _tools.AskAsync("cat", "/eos/dev/mv/empty/link"));
 
         Task<string> MoveAsync(string from, string to) =>
             _tools.AskAsync("mv", $"/eos/dev/mv/{from}", $"/eos/dev/mv/{to}");
