@@ -57,25 +57,20 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
         watcher.Created += (_, _) => Look();
         watcher.Changed += (_, _) => Look();
         watcher.Renamed += (_, _) => Look();
-        string[] ports =
+        // No key is set twice, because releases differ in which one counts.
+        string[] keys =
         [
-            "--set",
-            "akka.remote.dot-netty.tcp.port=0",
-            "--set",
-            "eos.http.mgm-port=0",
-            "--set",
-            "eos.http.fst-port=0",
-            "--set",
-            "eos.resp.port=0",
-            "--set",
-            "eos.root.port=0",
-            "--set",
-            "eos.root.fst-port=0",
-            "--set",
-            "eos.dav.port=0",
-            "--set",
-            "eos.s3.port=0",
+            "akka.remote.dot-netty.tcp.port",
+            "eos.http.mgm-port",
+            "eos.http.fst-port",
+            "eos.resp.port",
+            "eos.root.port",
+            "eos.root.fst-port",
+            "eos.dav.port",
+            "eos.s3.port",
         ];
+        var ports = keys.Where(key => !more.Any(arg => arg.StartsWith($"{key}=", StringComparison.Ordinal)))
+            .SelectMany(key => new[] { "--set", $"{key}=0" });
         _process = Child.Start(Program, ["--data", Data, "--name", name, .. ports, .. more], Environment);
         _process.EnableRaisingEvents = true;
         _process.Exited += (_, _) =>
