@@ -53,15 +53,17 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
 internal static class HttpTls
 {
     /// <param name="users">Null: no client is asked for a certificate.</param>
-    public static TlsHandshakeCallbackOptions CreateOptions(ServerCertificate certificate, CertificateUsers? users) =>
+    public static HttpsConnectionAdapterOptions CreateOptions(ServerCertificate certificate, CertificateUsers? users) =>
         new()
         {
-            OnConnection = hello =>
+            ServerCertificate = certificate.Context.TargetCertificate,
+            SslProtocols = certificate.Options.EnabledSslProtocols,
+            // Unlike a handshake callback, this runs in the flow of the handshake, which ProxyHandshake needs.
+            OnAuthenticate = (connection, tls) =>
             {
-                var tls = certificate.Options;
+                (tls.ServerCertificate, tls.ServerCertificateContext) = (null, certificate.Context);
                 if (users is not null)
-                    AskForCertificate(hello.Connection, tls, users);
-                return ValueTask.FromResult(tls);
+                    AskForCertificate(connection, tls, users);
             },
         };
 

@@ -23,7 +23,8 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     public async Task F84_A_limit_needs_its_path()
     {
         await Ok($"quota set -u 99 -p {D} -v 1T -i 1M");
-        await Fails($"quota set -u 99 {D} -v 1T");
+        await Ok($"quota set -u 99 {D} -v 1T");
+        await Fails("quota set -u 99 -v 1T");
         await Fails("quota set -u 99 -p /doesnotexist -v 1T");
         Assert.Contains("maxfiles=1000000", await Ok($"quota ls -m -p {D}"));
     }

@@ -339,7 +339,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     {
         var file = eos.Nodes[0].Scratch("report.html");
         await File.WriteAllBytesAsync(file, bytes);
-        await tab.SeesAsync("home", ".trail");
+        await tab.SeesAsync("own", ".trail");
         await (await tab.Page.QuerySelectorAsync("input[type=file]")).UploadFileAsync(file);
     }
 }
