@@ -67,6 +67,13 @@ internal sealed class Lane
         }
     }
 
+    /// <summary>Drops all connections, so that they are opened again.</summary>
+    public void Break()
+    {
+        lock (_sending)
+            _links.ForEach(link => link.Break());
+    }
+
     public void Send(Outgoing message)
     {
         lock (_sending)
@@ -148,7 +155,7 @@ internal sealed class Lane
             if (echo.IsCompletedSuccessfully)
                 _probesToBreak = MaxUnanswered;
             else if (link is { IsOpen: true, IsBetweenNodes: true } && --_probesToBreak <= 0)
-                _links.ForEach(deaf => deaf.Break());
+                Break();
         }
     }
 

@@ -91,7 +91,12 @@ public sealed class TlsTransport : Transport
     {
         var place = $"{remoteAddress.Host}:{remoteAddress.Port}";
         if (remoteAddress.Port is null or NoPort)
+        {
+            // If a client reconnects while Akka still has an endpoint for its old connection, Akka only reads the new
+            // one and dials for each response. The client must connect once more.
+            _lanes.To(place)?.Break();
             throw new InvalidAssociationException($"{place} does not listen: it is a client that has left");
+        }
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.Client;
 using Akka.Configuration;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Remoting;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using AkkaCluster = Akka.Cluster.Cluster;
@@ -131,6 +132,24 @@ public sealed class ClusterLinkTests : IDisposable
             var first = (await WhoAmI(client))[3];
             await cluster.Crash(cluster[first == "node0" ? 0 : 1]);
             Assert.Equal(first == "node0" ? "node1" : "node0", (await WhoAmI(client))[3]);
+            await system.Terminate();
+        }
+    }
+
+    [Fact]
+    public async Task A_client_that_reconnects_before_the_node_has_forgotten_its_connection_gets_answers()
+    {
+        await using var cluster = await Nodes(1, isForgetful: false);
+        await using var client = Client(cluster, _folder.Of("keytab"), TimeSpan.FromSeconds(60), out var system, 0);
+        using (system)
+        {
+            var endpoint = DirectLanes.PlaceOf(Peers.AddressOf(system));
+            for (var i = 0; i < 3; i++)
+            {
+                await Eventually.Is(async () => (await AskAsync(client))[4], way => way == "direct", "it is connected");
+                DirectLanes.Find(cluster[0]).To(endpoint)!.Break();
+                Assert.Equal("node0", (await WhoAmI(client))[3]);
+            }
             await system.Terminate();
         }
     }

@@ -219,10 +219,10 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
             Ann.PutAsync(B, "f", "", request => request.ServerSideEncryptionMethod = ServerSideEncryptionMethod.AES256)
         );
         await RefusedAsync(
-            "NotImplemented",
-            Ann.PutAsync(B, "f", "", request => request.StorageClass = S3StorageClass.Glacier)
+            "InvalidStorageClass",
+            Ann.PutAsync(B, "f", "", request => request.StorageClass = new S3StorageClass("NO_SUCH_CLASS"))
         );
-        await RefusedAsync("NotImplemented", Ann.PutBucketPolicyAsync(B, "{}"));
+        await RefusedAsync("MalformedPolicy", Ann.PutBucketPolicyAsync(B, "{}"));
         await RefusedAsync("KeyTooLongError", Ann.PutAsync(B, new string('x', 256), ""));
         await RefusedAsync("KeyTooLongError", Ann.PutAsync(B, string.Concat(Enumerable.Repeat("abcd/", 205)), ""));
         await RefusedAsync("InvalidBucketName", Ann.PutBucketAsync("Not_A_Name"));
