@@ -18,7 +18,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 {
     private const int MaxOpens = 3;
 
-    private readonly Lazy<Transfer> _transfer = new(() => new Transfer(link.Transfer));
+    private readonly Lazy<Transfer> _transfer = new(() => new(link.Transfer, link as GatewayLink));
     private readonly Lazy<Suspects> _suspects = new(() => new Suspects(link.Transfer.Avoid, SystemClock.Instance));
 
     private readonly bool _ownsConnections = true;

@@ -17,6 +17,7 @@ namespace Eos.Host.Http;
 internal sealed class ClientEndpoint(
     Func<ClientConversations?> conversations,
     HttpLogins logins,
+    DataTunnel tunnel,
     ILogger log,
     CancellationToken stopping
 )
@@ -28,6 +29,12 @@ internal sealed class ClientEndpoint(
             await HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, "this path is for 'eos --mgm URL'");
             return;
         }
+        if (http.Request.Query.TryGetValue(SocketFrames.TunnelQuery, out var dataPort))
+        {
+            await tunnel.RunAsync(http, $"{dataPort}");
+            return;
+        }
+
         if (conversations() is not { } clients)
         {
             await HttpFailure.AnswerForPeopleAsync(http, Errno.TryAgain, "the node is starting");
@@ -50,6 +57,8 @@ internal sealed class ClientEndpoint(
         var lease = http.Features.GetRequiredFeature<ConnectionBudget.Lease>();
         lease.MoveTo(caller.Identity);
         http.Response.Headers[SocketFrames.ProtocolHeader] = caller.Protocol;
+        if (HttpCaller.IsProxied(http))
+            http.Response.Headers[SocketFrames.TunnelHeader] = "on";
         using var socket = await http.WebSockets.AcceptWebSocketAsync();
         await using var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);

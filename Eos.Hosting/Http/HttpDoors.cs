@@ -186,6 +186,7 @@ public sealed class HttpDoors : IAsyncDisposable
         var users = new ClientEndpoint(
             () => Clients,
             logins.OfHttp,
+            new DataTunnel(client, settings.PeerTimeout, server.Lifetime.ApplicationStopping),
             server.Logger,
             server.Lifetime.ApplicationStopping
         );

@@ -29,6 +29,12 @@ public static class SocketFrames
     /// <summary>Its header: why the caller's credential is ignored, escaped as in a URL.</summary>
     internal const string RefusalHeader = "X-Eos-Refusal";
 
+    /// <summary>Tells a client behind a reverse proxy to reach the data ports through this node.</summary>
+    internal const string TunnelHeader = "X-Eos-Tunnel";
+
+    /// <summary>With this parameter, `HOST:PORT`, the WebSocket carries a connection to that data port.</summary>
+    internal const string TunnelQuery = "data";
+
     public static byte[] Encode(object message) =>
         ClientMessages.Table.Find(message.GetType()) is { } row
             ? Write(Encoding.ASCII.GetBytes(row.Name), row.Encode(message))

@@ -92,9 +92,20 @@ public static class ClusterLink
     )
     {
         var probe = new NodeProbe(config);
-        var findings = await Task.WhenAll(places.Select(place => probe.AskAsync(place, cancel))).ConfigureAwait(false);
+        var findings = await Task.WhenAll(places.Select(AskAsync)).ConfigureAwait(false);
         var isFinal = findings.All(finding => finding.IsRefused);
         var reasons = string.Join("; ", findings.Select(finding => finding.Problem));
         return new LinkProblem(isFinal ? reasons : $"no gateway answers yet: {reasons}", isFinal);
+
+        async Task<NodeFinding> AskAsync(string place)
+        {
+            var finding = await probe.AskAsync(place, cancel).ConfigureAwait(false);
+            return
+                finding is { Name: null, IsRefused: false }
+                && Uri.TryCreate($"root://{place}", UriKind.Absolute, out var endpoint)
+                && await ProtocolProbe.IsXRootDAsync(endpoint, cancel).ConfigureAwait(false)
+                ? new(place, null, $"{place} is a port of root://, not a cluster port such as 2552", IsRefused: true)
+                : finding;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Actor;
@@ -48,6 +49,10 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
                 return !_pending.IsEmpty;
         }
     }
+
+    /// <inheritdoc cref="IGatewayTransport.ConnectAsync"/>
+    internal ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
+        _transport.ConnectAsync(dataPort, cancel);
 
     public void Notify(string text) => Notices?.Invoke(text);
 

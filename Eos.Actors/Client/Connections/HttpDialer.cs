@@ -30,33 +30,79 @@ internal sealed class HttpDialer : IDisposable
     /// <summary>Gives the ticket of Kerberos for a host; null: there is none.</summary>
     public Func<string, byte[]?> Tickets { get; init; } = KerberosTicketFor;
 
-    /// <returns>The connection, and the protocol by which the node sees it come.</returns>
+    /// <returns>The connection, and how the node sees it: its protocol, and whether it passes a proxy.</returns>
     /// <exception cref="EosException">One side refuses the other: trying again is of no use.</exception>
     /// <exception cref="WebSocketException">The node can't be reached, or does not serve yet.</exception>
-    public async Task<(WebSocket Socket, string Protocol)> DialAsync(Uri node, CancellationToken cancel)
+    public async Task<(WebSocket Socket, string Protocol, bool IsProxied)> DialAsync(Uri node, CancellationToken cancel)
     {
         var socket = new ClientWebSocket();
         socket.Options.CollectHttpResponseDetails = true;
         if (!_hasCertificate && Tickets(node.IdnHost) is { } ticket)
             socket.Options.SetRequestHeader("Authorization", $"Negotiate {Convert.ToBase64String(ticket)}");
-        var url = new UriBuilder(node)
-        {
-            Scheme = node.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs,
-            Port = node.Port,
-            Path = SocketFrames.HttpPath,
-        };
         try
         {
-            await socket.ConnectAsync(url.Uri, _http, cancel).ConfigureAwait(false);
-            return (socket, HeaderOf(socket, SocketFrames.ProtocolHeader) ?? node.Scheme);
+            await socket.ConnectAsync(UrlOf(node, ""), _http, cancel).ConfigureAwait(false);
+            return (
+                socket,
+                HeaderOf(socket, SocketFrames.ProtocolHeader) ?? node.Scheme,
+                HeaderOf(socket, SocketFrames.TunnelHeader) is not null
+            );
         }
-        catch (WebSocketException failure) when (RefusalOf(socket, failure) is { } refusal)
+        catch (WebSocketException failure)
         {
+            var refusal = RefusalOf(socket, failure)
+                ?? await FindWrongPortAsync(node, failure, cancel).ConfigureAwait(false);
+            if (refusal is null)
+                throw;
             throw new EosException(refusal.Why, $"{node.GetLeftPart(UriPartial.Authority)}: {refusal.Text}");
         }
     }
 
+    /// <summary>Connects to a data port through the node behind a reverse proxy.</summary>
+    public async ValueTask<Stream> TunnelAsync(Uri proxy, DnsEndPoint dataPort, CancellationToken cancel)
+    {
+        var socket = new ClientWebSocket();
+        var target = Uri.EscapeDataString($"{dataPort.Host.Trim('[', ']')}:{dataPort.Port}");
+        await socket
+            .ConnectAsync(UrlOf(proxy, $"{SocketFrames.TunnelQuery}={target}"), _http, cancel)
+            .ConfigureAwait(false);
+        return WebSocketStream.Create(socket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero);
+    }
+
     public void Dispose() => _http.Dispose();
+
+    private static Uri UrlOf(Uri node, string query) =>
+        new UriBuilder(node)
+        {
+            Scheme = node.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs,
+            Port = node.Port,
+            Path = SocketFrames.HttpPath,
+            Query = query,
+        }.Uri;
+
+    private static async Task<Refusal?> FindWrongPortAsync(
+        Uri node,
+        WebSocketException failure,
+        CancellationToken cancel
+    )
+    {
+        if (
+            failure.InnerException
+            is not HttpRequestException
+            {
+                HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
+            }
+        )
+            return null;
+        if (await ProtocolProbe.IsXRootDAsync(node, cancel).ConfigureAwait(false))
+            return new Refusal(Errno.NotSupported, "it is a port of root://, not an HTTP port such as 8000 or 8443");
+        return node.Scheme == Uri.UriSchemeHttp && await ProtocolProbe.IsTlsAsync(node, cancel).ConfigureAwait(false)
+            ? new Refusal(
+                Errno.NotSupported,
+                "it expects TLS: use https:// for a port such as 8443, and HOST:PORT for a cluster port such as 2552"
+            )
+            : null;
+    }
 
     /// <summary>Null: the user has not logged in, or the realm does not know the host.</summary>
     private static byte[]? KerberosTicketFor(string host)

@@ -32,6 +32,9 @@ internal sealed class HttpTransport(
     private volatile TaskCompletionSource<Pass> _pass = NewPass();
     private volatile ChannelWriter<byte[]>? _outbox;
 
+    /// <summary>The reverse proxy through which the node was reached; null: there is none.</summary>
+    private volatile Uri? _proxy;
+
     /// <summary>Whether it keeps trying after all nodes have refused the caller.</summary>
     public bool OutlivesRefusals { get; init; }
 
@@ -44,6 +47,9 @@ internal sealed class HttpTransport(
         var pass = await _pass.Task.WaitAsync(cancel).ConfigureAwait(false);
         return claim with { Ticket = pass.Ticket, Door = pass.Protocol };
     }
+
+    public ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
+        _proxy is { } proxy ? dialer.TunnelAsync(proxy, dataPort, cancel) : PinnedTls.DialAsync(dataPort, cancel);
 
     public async ValueTask DisposeAsync() => await _closing.CancelAsync().ConfigureAwait(false);
 
@@ -88,7 +94,8 @@ internal sealed class HttpTransport(
         Exception problem = new IOException($"{node.Authority} has closed the connection");
         try
         {
-            var (socket, protocol) = await dialer.DialAsync(node, limit.Token).ConfigureAwait(false);
+            var (socket, protocol, isProxied) = await dialer.DialAsync(node, limit.Token).ConfigureAwait(false);
+            _proxy = isProxied ? node : null;
             using (socket)
                 await ConverseAsync(socket, node, protocol, user, limit).ConfigureAwait(false);
         }
@@ -102,10 +109,7 @@ internal sealed class HttpTransport(
         }
         catch (Exception e) when (e is WebSocketException or IOException or InvalidDataException)
         {
-            var hint = e.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded }
-                ? " Is this an HTTP port, such as 8000 or 8443?"
-                : "";
-            problem = new IOException($"{node.Authority}: {e.GetBaseException().Message}{hint}");
+            problem = new IOException($"{node.Authority}: {e.GetBaseException().Message}");
         }
 
         if (!_pass.Task.IsCompletedSuccessfully)
@@ -137,7 +141,7 @@ internal sealed class HttpTransport(
                 if (message is string ticket)
                     Keep(new Pass(ticket, protocol));
                 else if (message is IReply reply)
-                    user.HandleReply(SeenFrom(node, reply));
+                    user.HandleReply(_proxy is null ? SeenFrom(node, reply) : reply);
             }
         }
         finally

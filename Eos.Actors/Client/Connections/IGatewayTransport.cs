@@ -1,4 +1,6 @@
+using System.Net;
 using Eos.Gateway;
+using Eos.Kernel;
 
 namespace Eos.Client;
 
@@ -22,6 +24,10 @@ internal interface IGatewayTransport : IAsyncDisposable
     /// <summary>The claim together with the credential that this transport has for it, if it has one.</summary>
     ValueTask<GatewayProtocol.Claim> ProveAsync(GatewayProtocol.Claim claim, CancellationToken cancel) =>
         ValueTask.FromResult(claim);
+
+    /// <summary>Opens a connection to a data port.</summary>
+    ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
+        PinnedTls.DialAsync(dataPort, cancel);
 
     /// <summary>Why nothing comes back. Null: a node is connected, or the transport can't tell.</summary>
     ValueTask<LinkProblem?> DiagnoseAsync(CancellationToken cancel) => ValueTask.FromResult<LinkProblem?>(null);

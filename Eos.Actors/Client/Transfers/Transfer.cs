@@ -13,7 +13,8 @@ namespace Eos.Client;
 /// file. What goes wrong at the server's end is a <see cref="TransferFault"/>; failures of the caller's stream come
 /// through as they are.
 /// </summary>
-internal sealed class Transfer(TransferSettings settings) : IDisposable
+/// <param name="link">Opens the connections; null: they are direct.</param>
+internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : IDisposable
 {
     public const int BufferSize = 1 << 20;
 
@@ -22,7 +23,10 @@ internal sealed class Transfer(TransferSettings settings) : IDisposable
     /// </summary>
     public const string GenerationHeader = "X-Eos-Generation";
 
-    private readonly HttpClient _http = DirectHttp.Client(settings.Patience);
+    private readonly HttpClient _http = DirectHttp.Client(
+        settings.Patience,
+        link is null ? PinnedTls.DialAsync : link.ConnectAsync
+    );
 
     public async Task<Stored> PutAsync(
         GatewayProtocol.Redirect redirect,

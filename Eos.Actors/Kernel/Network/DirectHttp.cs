@@ -24,7 +24,7 @@ public static class DirectHttp
             UseProxy = false,
             AllowAutoRedirect = false,
             AutomaticDecompression = DecompressionMethods.None,
-            ConnectCallback = PinnedTls.ConnectAsync,
+            ConnectCallback = (context, cancel) => PinnedTls.ConnectAsync(context, PinnedTls.DialAsync, cancel),
             ConnectTimeout = patience,
             Expect100ContinueTimeout = patience,
         };
@@ -53,4 +53,12 @@ public static class DirectHttp
     /// <summary>A client whose requests take as long as they take.</summary>
     /// <inheritdoc cref="Handler"/>
     public static HttpClient Client(TimeSpan patience) => new(Handler(patience)) { Timeout = Timeout.InfiniteTimeSpan };
+
+    /// <summary>The same with another way to open connections.</summary>
+    internal static HttpClient Client(TimeSpan timeout, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial)
+    {
+        var handler = Handler(timeout);
+        handler.ConnectCallback = (context, cancel) => PinnedTls.ConnectAsync(context, dial, cancel);
+        return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -23,19 +24,38 @@ internal static class PinnedTls
         return request;
     }
 
-    public static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
+    /// <param name="dial">Opens the connection, inside which TLS runs.</param>
+    public static async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context,
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial,
+        CancellationToken cancel
+    )
+    {
+        var plain = await dial(context.DnsEndPoint, cancel).ConfigureAwait(false);
+        try
+        {
+            return context.InitialRequestMessage.Options.TryGetValue(Pins, out var keys) && !keys.IsEmpty
+                ? await AuthenticateAsync(plain, keys, cancel).ConfigureAwait(false)
+                : plain;
+        }
+        catch
+        {
+            await plain.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Opens a TCP connection.</summary>
+    public static async ValueTask<Stream> DialAsync(DnsEndPoint endpoint, CancellationToken cancel)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false);
+            await socket.ConnectAsync(endpoint, cancel).ConfigureAwait(false);
 
             // .NET asks for this next, and lets a SocketException escape if the server has reset the connection by then
             _ = socket.RemoteEndPoint;
-            var plain = new NetworkStream(socket, ownsSocket: true);
-            return context.InitialRequestMessage.Options.TryGetValue(Pins, out var keys) && !keys.IsEmpty
-                ? await AuthenticateAsync(plain, keys, cancel).ConfigureAwait(false)
-                : plain;
+            return new NetworkStream(socket, ownsSocket: true);
         }
         catch
         {

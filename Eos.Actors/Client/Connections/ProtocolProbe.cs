@@ -1,0 +1,81 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+
+namespace Eos.Client;
+
+/// <summary>
+/// Identifies the protocol of a port that closes connections without a response. A node that is stopping does that too,
+/// so only a positive answer shows that the port is the wrong one.
+/// </summary>
+internal static class ProtocolProbe
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Five integers: 0, 0, 0, 4 and 2012.</summary>
+    private static readonly byte[] XRootDHandshake = [.. new byte[15], 4, 0, 0, 0x07, 0xdc];
+
+    /// <summary>Stream 0, status 0 and a body of 8 bytes.</summary>
+    private static readonly byte[] XRootDResponse = [.. new byte[7], 8];
+
+    public static Task<bool> IsXRootDAsync(Uri endpoint, CancellationToken cancel) =>
+        ProbeAsync(
+            endpoint,
+            async (stream, timeout) =>
+            {
+                var response = new byte[XRootDResponse.Length];
+                await stream.WriteAsync(XRootDHandshake, timeout).ConfigureAwait(false);
+                await stream.ReadExactlyAsync(response, timeout).ConfigureAwait(false);
+                return response.SequenceEqual(XRootDResponse);
+            },
+            cancel
+        );
+
+    public static Task<bool> IsTlsAsync(Uri endpoint, CancellationToken cancel) =>
+        ProbeAsync(
+            endpoint,
+            async (stream, timeout) =>
+            {
+                var hasCertificate = false;
+                await using var tls = new SslStream(stream);
+                var options = new SslClientAuthenticationOptions
+                {
+                    RemoteCertificateValidationCallback = (_, shown, _, _) =>
+                    {
+                        hasCertificate = shown is not null;
+                        return false;
+                    },
+                };
+                try
+                {
+                    await tls.AuthenticateAsClientAsync(options, timeout).ConfigureAwait(false);
+                }
+                catch (AuthenticationException)
+                {
+                    // The callback rejects every certificate.
+                }
+                return hasCertificate;
+            },
+            cancel
+        );
+
+    private static async Task<bool> ProbeAsync(
+        Uri endpoint,
+        Func<Stream, CancellationToken, Task<bool>> handshake,
+        CancellationToken cancel
+    )
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(Timeout);
+        using var client = new TcpClient();
+        try
+        {
+            await client.ConnectAsync(endpoint.IdnHost, endpoint.Port, timeout.Token).ConfigureAwait(false);
+            return await handshake(client.GetStream(), timeout.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+}
