@@ -150,6 +150,37 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
             $"{(await PostAsync("archiveinfo", paths)).Body[0].GetProperty("locality")}";
     }
 
+    [Fact]
+    public async Task RestoreObject_stages_an_object_that_is_only_on_tape()
+    {
+        using var user = await S3User.CreateAsync(one.Node, 2001);
+        const string Bucket = "archive",
+            Key = "/eos/dev/s3/archive/k";
+        await user.PutBucketAsync(Bucket);
+        foreach (
+            var setting in (string[])
+                ["workflow.closew.default=proto", "workflow.sync::prepare.default=proto", "acl=u:2001:rwxp"]
+        )
+            await one.CliAsync("attr", "set", $"sys.{setting}", $"/eos/dev/s3/{Bucket}");
+        await user.PutAsync(Bucket, "k", "text");
+        await CopiesAsync(Key, "d1::t1");
+        await one.CliAsync("evict", Key);
+
+        Assert.Equal("GLACIER", (await user.GetObjectMetadataAsync(Bucket, "k")).StorageClass);
+        await S3User.RefusedAsync("InvalidObjectState", user.ReadAsync(Bucket, "k"));
+        using (var stranger = await S3User.CreateAsync(one.Node, 2002))
+            await S3User.RefusedAsync("AccessDenied", stranger.RestoreObjectAsync(Bucket, "k", 1));
+        Assert.Equal(HttpStatusCode.Accepted, (await user.RestoreObjectAsync(Bucket, "k", 1)).HttpStatusCode);
+        Assert.True((await user.GetObjectMetadataAsync(Bucket, "k")).RestoreInProgress);
+        await S3User.RefusedAsync("RestoreAlreadyInProgress", user.RestoreObjectAsync(Bucket, "k", 1));
+
+        await File.WriteAllTextAsync(one.Node.Scratch("staged"), "text");
+        await one.CliAsync("cp", one.Node.Scratch("staged"), $"{Key}?eos.injection=1");
+        Assert.False((await user.GetObjectMetadataAsync(Bucket, "k")).RestoreInProgress);
+        Assert.Equal("text", await user.ReadAsync(Bucket, "k"));
+        Assert.Equal(HttpStatusCode.OK, (await user.RestoreObjectAsync(Bucket, "k", 1)).HttpStatusCode);
+    }
+
     private async Task<(HttpStatusCode Status, JsonElement Body)> PostAsync(string route, object body)
     {
         using var answer = await _rest.PostAsJsonAsync($"http://{Http}/api/v1/{route}", body);

@@ -49,7 +49,13 @@ internal sealed record S3Action(string Name, string? Key)
                     one.Key.StartsWith("x-amz-", StringComparison.Ordinal)
                     && !one.Key.StartsWith("x-amz-meta-", StringComparison.Ordinal)
                 )
-                .Select(one => ($"s3:{one.Key}", one.Value)),
+                // The source has many spellings, and a Deny must match all of them.
+                .Select(one =>
+                    (
+                        $"s3:{one.Key}",
+                        one.Key == "x-amz-copy-source" ? S3Request.Decode(one.Value).TrimStart('/') : one.Value
+                    )
+                ),
             .. ObjectAttributes
                 .ParseTags(headers.GetValueOrDefault("x-amz-tagging", ""))
                 .Select(tag => (PolicyCondition.RequestTag + tag.Key, tag.Value)),

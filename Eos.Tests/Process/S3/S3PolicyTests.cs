@@ -32,10 +32,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
         using var bob = await CreateAsync(Node, 2002);
         foreach (var key in (string[])["open/a", "open/secret", "closed"])
             await Ann.PutAsync(B, key, key);
-        await Ann.PutBucketPolicyAsync(
-            B,
-            PolicyOf(Allow("s3:GetObject", "/open/*"), Allow("s3:*", "/open/secret").Replace("Allow", "Deny"))
-        );
+        await Ann.PutBucketPolicyAsync(B, PolicyOf(Allow("s3:GetObject", "/open/*"), Deny("s3:*", "/open/secret")));
 
         Assert.Equal("open/a", await bob.ReadAsync(B, "open/a"));
         Assert.Equal("open/a", await Http.GetStringAsync($"http://{Node.Status.S3}/{B}/open/a"));
@@ -118,6 +115,152 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
             (await Http.GetAsync($"http://{Node.Status.S3}/minio/health/ready")).StatusCode
         );
     }
+
+    [Theory]
+    [InlineData("s3:GetObjectTagging")]
+    [InlineData("s3:PutObjectTagging")]
+    [InlineData("s3:DeleteObjectTagging")]
+    [InlineData("s3:GetObjectAcl")]
+    [InlineData("s3:GetObject")]
+    public async Task An_action_is_allowed_alone_and_only_for_objects_with_the_tag(string allowed)
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        Dictionary<string, Func<string, Task>> requests = new()
+        {
+            ["s3:GetObject"] = key => bob.ReadAsync(B, key),
+            ["s3:GetObjectAcl"] = key => bob.GetObjectAclAsync(new() { BucketName = B, Key = key }),
+            ["s3:GetObjectTagging"] = key => bob.GetObjectTaggingAsync(new() { BucketName = B, Key = key }),
+            ["s3:PutObjectTagging"] = key =>
+                bob.PutObjectTaggingAsync(
+                    new()
+                    {
+                        BucketName = B,
+                        Key = key,
+                        Tagging = new() { TagSet = TagsOf("open") },
+                    }
+                ),
+            ["s3:DeleteObjectTagging"] = key => bob.DeleteObjectTaggingAsync(new() { BucketName = B, Key = key }),
+        };
+        foreach (var key in (string[])["open", "closed"])
+            await Ann.PutAsync(B, key, "text", put => put.TagSet = TagsOf(key));
+        await Ann.PutBucketPolicyAsync(
+            B,
+            PolicyOf(Allow(allowed, "/*", """{"StringEquals":{"s3:ExistingObjectTag/class":"open"}}"""))
+        );
+
+        foreach (var (action, request) in requests)
+        {
+            Assert.Equal(action == allowed ? "" : "AccessDenied", await CodeOfAsync(request("open")));
+            await RefusedAsync("AccessDenied", request("closed"));
+        }
+
+        static List<Tag> TagsOf(string value) => [new() { Key = "class", Value = value }];
+    }
+
+    [Fact]
+    public async Task Parts_need_PutObject_for_their_key_and_GetObject_for_their_source()
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        foreach (var key in (string[])["open/a", "closed"])
+            await Ann.PutAsync(B, key, key);
+        await Ann.PutBucketPolicyAsync(B, PolicyOf(Allow("s3:PutObject", "")));
+        await RefusedAsync("AccessDenied", bob.InitiateMultipartUploadAsync(B, "whole"));
+        await Ann.PutBucketPolicyAsync(B, PolicyOf(Allow("s3:PutObject", "/whole"), Allow("s3:GetObject", "/open/*")));
+
+        var completion = await bob.PutPartsAsync(B, "whole", new byte[5 << 20]);
+        await RefusedAsync("AccessDenied", bob.CopyPartAsync(B, "closed", B, "whole", completion.UploadId, 2));
+        completion.AddPartETags(await bob.CopyPartAsync(B, "open/a", B, "whole", completion.UploadId, 2));
+        await bob.CompleteMultipartUploadAsync(completion);
+
+        Assert.EndsWith("open/a", await Ann.ReadAsync(B, "whole"));
+    }
+
+    [Fact]
+    public async Task Conditions_read_the_headers_of_a_copy_and_a_Deny_overrides_an_Allow()
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        foreach (var key in (string[])["open/a", "closed"])
+            await Ann.PutAsync(B, key, key);
+        await Ann.PutBucketPolicyAsync(
+            B,
+            PolicyOf(
+                Allow("s3:GetObject", "/*"),
+                Allow("s3:PutObject", "/source", $$$"""{"StringLike":{"s3:x-amz-copy-source":"{{{B}}}/open/*"}}"""),
+                Allow("s3:PutObject", "/directive", """{"StringEquals":{"s3:x-amz-metadata-directive":"REPLACE"}}"""),
+                Allow("s3:PutObject", "/acl"),
+                Deny("s3:PutObject", "/acl", """{"StringLike":{"s3:x-amz-acl":"public*"}}""")
+            )
+        );
+
+        await CopyAsync("open/a", "source", S3MetadataDirective.COPY);
+        await RefusedAsync("AccessDenied", CopyAsync("closed", "source", S3MetadataDirective.COPY));
+        await CopyAsync("closed", "directive", S3MetadataDirective.REPLACE);
+        await RefusedAsync("AccessDenied", CopyAsync("closed", "directive", S3MetadataDirective.COPY));
+        await bob.PutAsync(B, "acl", "text");
+        await RefusedAsync("AccessDenied", bob.PutAsync(B, "acl", "", put => put.CannedACL = S3CannedACL.PublicRead));
+
+        Task CopyAsync(string from, string to, S3MetadataDirective directive) =>
+            bob.CopyObjectAsync(
+                new()
+                {
+                    SourceBucket = B,
+                    SourceKey = from,
+                    DestinationBucket = B,
+                    DestinationKey = to,
+                    MetadataDirective = directive,
+                }
+            );
+    }
+
+    [Fact]
+    public async Task The_right_to_list_follows_wildcards_and_prefixes_and_a_Deny_overrides_the_ACL()
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        await Ann.PutAsync(B, "open/a", "text");
+        await Ann.PutBucketPolicyAsync(B, PolicyOf(Allow("s3:ListBucket", "").Replace(B, "*")));
+        Assert.Equal(["open/a"], await bob.KeysAsync(B));
+        Assert.Single((await bob.ListObjectsAsync(B)).S3Objects);
+
+        await Ann.PutBucketPolicyAsync(
+            B,
+            PolicyOf(Allow("s3:ListBucket", "", """{"StringLike":{"s3:prefix":"open/*"}}"""))
+        );
+        await RefusedAsync("NoSuchKey", bob.ReadAsync(B, "open/missing"));
+        await RefusedAsync("AccessDenied", bob.ReadAsync(B, "closed/missing"));
+
+        await Ann.PutBucketAclAsync(new() { BucketName = B, ACL = S3CannedACL.AuthenticatedRead });
+        await Ann.PutBucketPolicyAsync(B, PolicyOf(Deny("s3:ListBucket", "")));
+        await RefusedAsync("AccessDenied", bob.KeysAsync(B));
+        await RefusedAsync("AccessDenied", bob.ListObjectsAsync(B));
+    }
+
+    [Fact]
+    public async Task A_bucket_is_public_by_its_ACL_or_by_an_Allow_for_everybody_without_an_address()
+    {
+        Assert.False(await IsPublicAsync());
+        var open = PolicyOf(Allow("s3:ListBucket", ""));
+        await RefusedAsync("MalformedPolicy", Ann.PutBucketPolicyAsync(B, open.Replace("Principal", "NotPrincipal")));
+        await Ann.PutBucketPolicyAsync(B, open.Replace("\"*\"", """{"AWS":"2002"}"""));
+        Assert.False(await IsPublicAsync());
+        await Ann.PutBucketPolicyAsync(
+            B,
+            PolicyOf(Allow("s3:ListBucket", "", """{"IpAddress":{"aws:SourceIp":"10.0.0.0/32"}}"""))
+        );
+        Assert.False(await IsPublicAsync());
+
+        await Ann.DeleteBucketPolicyAsync(B);
+        foreach (var acl in new[] { S3CannedACL.PublicRead, S3CannedACL.AuthenticatedRead })
+        {
+            await Ann.PutBucketAclAsync(new() { BucketName = B, ACL = acl });
+            Assert.True(await IsPublicAsync());
+        }
+
+        async Task<bool?> IsPublicAsync() =>
+            (await Ann.GetBucketPolicyStatusAsync(new() { BucketName = B })).PolicyStatus.IsPublic;
+    }
+
+    private string Deny(string action, string keys, string condition = "{}") =>
+        Allow(action, keys, condition).Replace("Allow", "Deny");
 
     private static string PolicyOf(params string[] statements) =>
         $$"""{"Version":"2012-10-17","Statement":[{{string.Join(',', statements)}}]}""";
