@@ -1,10 +1,11 @@
 """One node and its interfaces, each with the same few calls. A call that the node refuses raises Refused."""
-import base64, contextlib, email.utils, hmac, http.client, os, re, subprocess, urllib.parse, uuid
+import base64, contextlib, email.utils, hmac, http.client, os, re, struct, subprocess, urllib.parse, uuid
 from xml.etree import ElementTree
 
 OWNER, COLLEAGUE, STRANGER, ANONYMOUS, BEARER = 2001, 2002, 2003, 99, "bearer"
 USERS = [OWNER, COLLEAGUE, STRANGER]
 BUCKETS = "/eos/dev/s3"
+ACL = "system.posix_acl_access"
 
 
 class Refused(Exception):
@@ -48,7 +49,7 @@ class Node:
     """A node with six filesystems, a workflow that logs, an audit log and two mounts."""
 
     def __init__(self, folder):
-        self.folder, self.mounts, self.token = folder, [], ""
+        self.folder, self.mounts, self.token, self.keys = folder, [], "", {}
         os.mkdir(f"{folder}/programs")
         for name, text in ("log", f'echo "$1" >> {folder}/events'), ("refuse", "exit 13"):
             with open(f"{folder}/programs/{name}", "w") as program:
@@ -62,18 +63,22 @@ class Node:
         run("eos", "up", "--nodes", 1, "--fs", 6)
         self.at = dict(re.findall(r"(\w+)=(\S+)", run("eos", "status").decode()))
         run("eos", "user", "add", "colleague", "--uid", COLLEAGUE)
-        made = admin(
+        admin(
             *[f"space config default space.{key}" for key in ("wfe=on", "lru=on", "lru.interval=2")],
             *[f"vid set map -https key:of-{uid} vuid:{uid} vgid:{uid}" for uid in USERS],
-            *[f"s3 key add --user {uid} --group {uid}" for uid in USERS],
+            "team add team",
             "space quota default on",
         )
-        values = re.findall(r"AWS_(?:ACCESS_KEY_ID|SECRET_ACCESS_KEY)=(\S+)", made)
-        self.keys = dict(zip(USERS, zip(values[::2], values[1::2])))
+        for uid in USERS:
+            self.add_key(uid)
         for name in "a", "b":
             os.mkdir(f"{self.folder}/{name}")
             run("eos", "mount", f"{self.folder}/{name}", "--allow-other", "--cache", 0)
             self.mounts.append(f"{self.folder}/{name}")
+
+    def add_key(self, uid):
+        made = admin(f"s3 key add --user {uid} --group {uid}")
+        self.keys[uid] = re.findall(r"AWS_(?:ACCESS_KEY_ID|SECRET_ACCESS_KEY)=(\S+)", made)
 
     def stop(self):
         for mount in self.mounts:
@@ -102,8 +107,8 @@ class Http:
             headers["X-Gateway-Authorization"] = f"of-{user}"
         return request(self.node.at[self.port], method, urllib.parse.quote(path) + query, body, headers)
 
-    def read(self, user, path):
-        return self.call(user, "GET", path).body
+    def read(self, user, path, token=""):
+        return self.call(user, "GET", path, query=token and f"?authz={urllib.parse.quote(token)}").body
 
     def write(self, user, path, data):
         self.call(user, "PUT", path, data)
@@ -220,6 +225,16 @@ class Mount:
     def names(self, user, path):
         with self.acting(user) as local:
             return os.listdir(local(path))
+
+    def set_acl(self, user, path, reader, mask):
+        """Only the owner and one more user have any rights. The entries are tag, permissions and id."""
+        entries = (1, 6, -1), (2, 4, reader), (4, 0, -1), (0x10, mask, -1), (0x20, 0, -1)
+        with self.acting(user) as local:
+            os.setxattr(local(path), ACL, struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *one) for one in entries))
+
+    def remove_acl(self, user, path):
+        with self.acting(user) as local:
+            os.removexattr(local(path), ACL)
 
 
 class Command:

@@ -13,7 +13,7 @@ KEYS = ["a", "b", "d/a", "d/b"]
 STEPS = 40
 ACTIONS = dict(write=8, write_parts=3, append=3, remove=3, rename=3, read=4, save=2, link=2, unlink=1, deny=1, share=1)
 ACTIONS |= dict(move_folder=1, prune=1, undo=0.4, replace_tree=0.5, guess=0.5, skip=0.5, ban=0.3, expire=0.2)
-ACTIONS |= dict(discard=0.7, hide=1, forbid=0.5, disable=0.3)
+ACTIONS |= dict(discard=0.7, hide=1, forbid=0.5, disable=0.3, join=0.6, grant=0.6, revoke=0.4)
 
 
 class Fault(Exception):
@@ -257,6 +257,51 @@ class Run:
             for by in "s3", "dav", "a":
                 self.expect(False, self.by[by].write, COLLEAGUE, self.path(key), b"overwritten")
             admin(f"chmod 644 {self.path(key)}")
+
+    def require_open(self, key, interfaces):
+        """The colleague reads the file by each interface if the directory allows it, but cannot write it."""
+        for by in interfaces:
+            self.expect(self.may_read(COLLEAGUE, key), self.by[by].read, COLLEAGUE, self.path(key))
+            self.expect(False, self.by[by].write, COLLEAGUE, self.path(key), b"overwritten")
+
+    def join(self, _, __, key, *___):
+        """A file of a team is open to its current members."""
+        if "posix" in self.on and key in self.files and "lock" not in self.on:
+            admin(f"chown {OWNER}:team {self.path(key)}", f"chmod 640 {self.path(key)}", "team join team colleague")
+            try:
+                self.require_open(key, ["s3", "http", "dav", "streams", "eos"])
+            finally:
+                admin("team leave team colleague")
+            self.require_closed(key, ["s3", "http", "dav", "streams", "eos"])
+            admin(f"chown {OWNER}:{OWNER} {self.path(key)}", f"chmod 644 {self.path(key)}")
+
+    def grant(self, _, __, key, *___):
+        """A POSIX ACL counts by every interface, within its mask."""
+        if "posix" in self.on and key in self.files and "lock" not in self.on:
+            admin(f"chown {OWNER} {self.path(key)}")
+            self.mount.set_acl(OWNER, self.path(key), COLLEAGUE, mask=4)
+            self.require_open(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
+            self.mount.set_acl(OWNER, self.path(key), COLLEAGUE, mask=0)
+            self.require_closed(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
+            self.mount.remove_acl(OWNER, self.path(key))
+            admin(f"chmod 644 {self.path(key)}")
+
+    def revoke(self, _, __, key, *___):
+        """One command ends a user's key and token."""
+        if key not in self.files or not self.may_read(COLLEAGUE, key):
+            return
+        path = self.path(key)
+        token = re.search(r"zteos64:\S+", admin(f"token --path {self.top}/ --tree --owner {COLLEAGUE} --expires 1d"))[0]
+        readers = lambda: self.s3.read(COLLEAGUE, path), lambda: self.dav.read(ANONYMOUS, path, token)
+        for read in readers:
+            self.expect(True, read)
+        admin("user revoke colleague --all")
+        time.sleep(2)  # the stated bound
+        try:
+            for read in readers:
+                self.expect(False, read)
+        finally:
+            self.node.add_key(COLLEAGUE)
 
     def forbid(self, _, __, key, *___):
         """A Deny of the bucket's policy counts by every interface."""
