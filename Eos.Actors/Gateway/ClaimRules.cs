@@ -105,7 +105,7 @@ public static class ClaimRules
         {
             var id = LoginText.IdOf(credentials.Token);
             return
-                AccountBook.Of(instance).Logins.GetValueOrDefault(id) is { } login
+                AccountTable.Of(instance).Logins.GetValueOrDefault(id) is { } login
                 && login.Expires > facts.Now.Seconds
                 && Passwords.HasDigest(credentials.Token, login.Digest)
                 ? Stored(

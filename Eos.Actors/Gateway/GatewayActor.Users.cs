@@ -38,7 +38,7 @@ public sealed partial class GatewayActor
                 ref _users,
                 _knownCallers
                     .Values.OfType<SystemUser>()
-                    .Aggregate(files.With(AccountBook.Of(_facts.Instance())), (all, user) => all.With(user))
+                    .Aggregate(files.With(AccountTable.Of(_facts.Instance())), (all, user) => all.With(user))
             );
         });
         Receive<GatewaySignals.UserLookedUp>(LearnUser);

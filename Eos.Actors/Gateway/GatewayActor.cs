@@ -100,7 +100,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Volatile.Write(ref _view, _view.AtLeast(ViewConfiguration.Parse(p.State)));
             _vid = VidBook.Parse(p.State.Section(VidBook.Section));
             _access = AccessBook.Parse(p.State);
-            Volatile.Write(ref _users, _users?.With(AccountBook.Of(p.State)));
+            Volatile.Write(ref _users, _users?.With(AccountTable.Of(p.State)));
             foreach (var (counter, (stock, _)) in _numbers)
                 stock.Reserved = ReservedIds.FindHighest(p.State, counter);
         });

@@ -13,20 +13,20 @@ internal sealed class LoginRenewals(Func<OpId> newOp)
     private readonly HashSet<string> _pending = [];
 
     /// <summary>Null: nothing is due.</summary>
-    public InstanceProtocol.Change? Use(string token, AccountBook accounts, Instant now)
+    public InstanceProtocol.Change? Use(string token, AccountTable accounts, Instant now)
     {
         var id = LoginText.IdOf(token);
         return FindDue(accounts) is not null && _pending.Add(id) ? new(newOp(), Renew) : null;
 
-        StoredLogin? FindDue(AccountBook book) =>
+        StoredLogin? FindDue(AccountTable book) =>
             book.Logins.GetValueOrDefault(id) is { } login
             && login.Expires < now.Seconds + StoredLogin.LifeSeconds - Day
                 ? login
                 : null;
 
         Revision Renew(InstanceState instance) =>
-            FindDue(AccountBook.Of(instance)) is { } login
-                ? AccountBook.Store(
+            FindDue(AccountTable.Of(instance)) is { } login
+                ? AccountTable.Store(
                     Revision.None with
                     {
                         Note = $"renew login {id}",

@@ -109,7 +109,7 @@ public static class Mapping
         && c.Uid != 0
         && users.Find(users.User(c.Uid)) is { } user
         && user.Gid != c.Gid
-        && (users.IsSystemId(c.Gid) || c.Gid >= AccountBook.FirstId)
+        && (users.IsSystemId(c.Gid) || c.Gid >= AccountTable.FirstId)
         && !users.GroupsOf(c.Uid).Contains(c.Gid)
         && !book.Gids.GetValueOrDefault(c.Uid, []).Contains(c.Gid);
 

@@ -38,7 +38,7 @@ public sealed class UserBook
     }
 
     /// <summary>The instance's own users and teams. They count before the system's.</summary>
-    internal AccountBook Accounts { get; private init; } = AccountBook.Empty;
+    internal AccountTable Accounts { get; private init; } = AccountTable.Empty;
 
     /// <summary>Reads both files; lines that are none are passed over, and of two for one name or number the first
     /// counts.
@@ -94,7 +94,7 @@ public sealed class UserBook
             Accounts = Accounts,
         };
 
-    internal UserBook With(AccountBook accounts) =>
+    internal UserBook With(AccountTable accounts) =>
         new(_users, _userNames, _groups, _groupNames, _memberships) { Accounts = accounts };
 
     /// <summary>The number of a user, of a name or of a number as text; null: nobody has that name.</summary>

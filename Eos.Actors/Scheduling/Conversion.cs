@@ -25,6 +25,10 @@ internal sealed record Conversion(LayoutId Layout, string Place)
 
     public string TextFor(FileId file) => $"{file.Value:x16}:{Place}#{Layout}{(Policy.Length > 0 ? "~" : "")}{Policy}";
 
+    /// <summary>Whether <see cref="TextFor"/> has written the text.</summary>
+    internal static bool IsTextFor(FileId file, string text) =>
+        text.StartsWith($"{file.Value:x16}:", StringComparison.Ordinal);
+
     /// <summary>Reads what <see cref="TextFor"/> has written.</summary>
     public static Conversion Read(string text)
     {

@@ -7,7 +7,7 @@ namespace Eos.Cli.Render;
 /// <summary>`fileinfo` of a directory. Sums over the whole tree are late by some seconds.</summary>
 internal static class DirectoryInfoText
 {
-    public static string Human(DirectoryInformation info, TimeZoneInfo zone)
+    public static string Human(DirectoryInformation info, TimeZoneInfo zone, Names names)
     {
         var directory = info.Directory;
         var text = new StringBuilder();
@@ -25,6 +25,7 @@ internal static class DirectoryInfoText
             $"  CUid: {directory.Owner.Uid} CGid: {directory.Owner.Gid} Fxid: {directory.Id.Value:x8} Fid: "
                 + $"{directory.Id.Value} Pid: {directory.Parent.Value} Pxid: {directory.Parent.Value:x8}"
         );
+        text.Append(names.OwnerLine(directory.Owner));
         Line($"  ETAG: {Etag(info)}");
         return text.ToString();
     }

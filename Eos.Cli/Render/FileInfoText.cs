@@ -24,7 +24,13 @@ internal static class FileInfoText
     ];
 
     /// <param name="seen">What the servers have said of their replicas; null: no paths on disks are shown.</param>
-    public static string Human(FileInformation info, IReadOnlyList<ReplicaState>? seen, bool proxy, TimeZoneInfo zone)
+    public static string Human(
+        FileInformation info,
+        IReadOnlyList<ReplicaState>? seen,
+        bool proxy,
+        TimeZoneInfo zone,
+        Names names
+    )
     {
         var file = info.File;
         var content = info.File.Content;
@@ -44,6 +50,7 @@ internal static class FileInfoText
             $"  CUid: {file.Owner.Uid} CGid: {file.Owner.Gid} Fxid: {file.Id} Fid: {file.Id.Value} Pid: "
                 + $"{info.Parent.Value} Pxid: {info.Parent.Value:x8}"
         );
+        text.Append(names.OwnerLine(file.Owner));
         Line($"XStype: {content.Checksum.Type.Name()}    XS: {content.Checksum.Hex}    ETAGs: {FileFields.Etag(file)}");
         Line(
             $"Layout: {content.Layout.TypeName} Stripes: {content.Layout.Stripes} Blocksize: "

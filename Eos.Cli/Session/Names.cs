@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Cli;
@@ -22,6 +23,12 @@ internal sealed class Names(string passwd, string group, bool asksSystem = false
     public string User(uint uid) => Name(_users.Value, uid, SystemUsers.User, id => accounts?.User(id));
 
     public string Group(uint gid) => Name(_groups.Value, gid, SystemUsers.Group, id => accounts?.Group(id));
+
+    /// <summary>The line of `fileinfo` for the instance's own users and teams; empty for other owners.</summary>
+    public string OwnerLine(Owner owner) =>
+        (accounts?.User(owner.Uid) ?? accounts?.Group(owner.Gid)) is null
+            ? ""
+            : $" Owner: {User(owner.Uid)} Group: {Group(owner.Gid)}\n";
 
     /// <summary>The number of a name, or of a number; null for neither.</summary>
     public uint? Uid(string nameOrNumber) => Number(_users, nameOrNumber, SystemUsers.Uid, name => accounts?.Uid(name));

@@ -57,6 +57,7 @@ internal static class HttpTls
         new()
         {
             ServerCertificate = certificate.Context.TargetCertificate,
+            ServerCertificateChain = [.. certificate.Context.IntermediateCertificates],
             SslProtocols = certificate.Options.EnabledSslProtocols,
             // Unlike a handshake callback, this runs in the flow of the handshake, which ProxyHandshake needs.
             OnAuthenticate = (connection, tls) =>

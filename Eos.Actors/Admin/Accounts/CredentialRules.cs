@@ -82,7 +82,7 @@ internal static class CredentialRules
         return id[..colon] switch
         {
             CredentialIds.Password => revision.And(PasswordRow.Section, id[colon..], null),
-            CredentialIds.Login => revision.And(AccountBook.LoginSection, id[colon..], null),
+            CredentialIds.Login => revision.And(AccountTable.LoginSection, id[colon..], null),
             CredentialIds.AccessKey => revision.AndRow(AccessKeyVerbs.Rows + id[colon..], null),
             CredentialIds.Console => ConsoleSession
                 .In(instance)

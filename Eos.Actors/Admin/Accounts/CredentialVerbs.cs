@@ -60,8 +60,8 @@ internal static class CredentialVerbs
     public static Revision RevokeAll(InstanceState now, uint uid, IEnumerable<Credential> all, Instant time)
     {
         var revision = CredentialRules.RevokeAll(now, uid, all.Select(one => one.Id), time);
-        return AccountBook.Of(now).User(uid) is { } user
-            ? AccountBook.Store(revision, user.WithoutCredentials())
+        return AccountTable.Of(now).User(uid) is { } user
+            ? AccountTable.Store(revision, user.WithoutCredentials())
             : revision;
     }
 
@@ -132,10 +132,10 @@ internal static class CredentialVerbs
                     $"{MaxRevoked} credentials of {name} are revoked: use --all"
                 );
             var revision = CredentialRules.Revoke(now, uid, id, f.Now) with { Note = $"revoke {id} of {name}" };
-            return AccountBook.Of(now).User(uid) switch
+            return AccountTable.Of(now).User(uid) switch
             {
-                { } user when id == user.PasswordId() => AccountBook.Store(revision, user with { PasswordHash = "" }),
-                { } user when id == user.SubjectId() => AccountBook.Store(
+                { } user when id == user.PasswordId() => AccountTable.Store(revision, user with { PasswordHash = "" }),
+                { } user when id == user.SubjectId() => AccountTable.Store(
                     revision,
                     user with
                     {

@@ -36,7 +36,7 @@ internal static class LoginVerbs
         new("login", "change", AdminRight.Root, f =>
             Run(facts =>
                 SetPassword(f, facts, now =>
-                    AccountBook.Of(now).User(f.Word(0)) is { } user && user.PasswordId() == f.Option("credential")
+                    AccountTable.Of(now).User(f.Word(0)) is { } user && user.PasswordId() == f.Option("credential")
                         ? user
                         : null
                 )
@@ -49,7 +49,7 @@ internal static class LoginVerbs
     private static AccountOperation Accept(AdminFacts f, OperationFacts facts) =>
         SetPassword(f, facts, now =>
             facts.SigningKeys() is { } keys
-                ? InvitationCode.Open(f.Option("code"), AccountBook.Of(now), keys, f.Now)
+                ? InvitationCode.Open(f.Option("code"), AccountTable.Of(now), keys, f.Now)
                 : null
         );
 
@@ -74,7 +74,7 @@ internal static class LoginVerbs
                 if (user.IsDisabled)
                     return Revision.Refuse(Lineage.Disabled.Why, Lineage.Disabled.Text);
                 var changed = user with { PasswordHash = f.Option("hash"), Invitation = "" };
-                var revision = AccountBook.Store(
+                var revision = AccountTable.Store(
                     Revision.None with
                     {
                         Note = $"{user.Name} has chosen a password",
@@ -113,7 +113,7 @@ internal static class LoginVerbs
 
         Revision Revise(InstanceState now)
         {
-            var book = AccountBook.Of(now);
+            var book = AccountTable.Of(now);
             if (book.Users.Any(one => one.Subject == subject))
                 return Revision.None;
             var user = facts.SigningKeys() is { } keys
@@ -127,7 +127,7 @@ internal static class LoginVerbs
                     Errno.AccessDenied,
                     "no user of this instance has this identity: ask for an invitation"
                 )
-                : AccountBook.Store(
+                : AccountTable.Store(
                     Revision.None with
                     {
                         Note = $"{user.Name} uses single sign-on",
@@ -156,7 +156,7 @@ internal static class LoginVerbs
                 new Report(
                     f.Request.Head.Op,
                     [
-                        .. from user in AccountBook.Of(now).Users
+                        .. from user in AccountTable.Of(now).Users
                         let id = credentialOf(user)
                         where id is not null
                         select RecordOf(user, id),
@@ -170,7 +170,7 @@ internal static class LoginVerbs
     /// </summary>
     private static Revision Begin(AdminFacts f, InstanceState now)
     {
-        var (credential, id, book) = (f.Option("credential"), f.Option("id"), AccountBook.Of(now));
+        var (credential, id, book) = (f.Option("credential"), f.Option("id"), AccountTable.Of(now));
         if (book.User(f.Word(0)) is not { } user || (credential != user.PasswordId() && credential != user.SubjectId()))
             return Revision.Refuse(Errno.AccessDenied, WrongPassword);
         if (user.IsDisabled)
@@ -207,7 +207,7 @@ internal static class LoginVerbs
             f.Now.Seconds + StoredLogin.LifeSeconds,
             label
         );
-        return CredentialRules.Record(AccountBook.Store(revision, id, login), CredentialIds.Login + id, origin);
+        return CredentialRules.Record(AccountTable.Store(revision, id, login), CredentialIds.Login + id, origin);
     }
 
     private static AdminRecord RecordOf(Account user, string credential) =>

@@ -46,15 +46,15 @@ internal static class TeamVerbs
         return Run(facts => new AccountOperation(f, facts)
         {
             Directory = f.Has("directory") ? f.Option("directory") : $"/eos/{f.Settings.Instance}/teams/{name}",
-            OwnerIn = now => AccountBook.Of(now).Team(name) is { } team ? new Owner(0, team.Gid) : null,
+            OwnerIn = now => AccountTable.Of(now).Team(name) is { } team ? new Owner(0, team.Gid) : null,
             Exists = f.Users.Accounts.Team(name) is not null,
-            Revise = (now, path) => Create(f, AccountBook.Of(now), members, path),
+            Revise = (now, path) => Create(f, AccountTable.Of(now), members, path),
             Describe = (now, lines) =>
-                new Report(f.Request.Head.Op, [RecordOf(f, AccountBook.Of(now).Team(name)!)], lines),
+                new Report(f.Request.Head.Op, [RecordOf(f, AccountTable.Of(now).Team(name)!)], lines),
         });
     }
 
-    private static Revision Create(AdminFacts f, AccountBook book, ImmutableArray<uint> members, string directory)
+    private static Revision Create(AdminFacts f, AccountTable book, ImmutableArray<uint> members, string directory)
     {
         var name = f.Word(0);
         if (book.Team(name) is not null)
@@ -69,7 +69,7 @@ internal static class TeamVerbs
                 $"an instance has {UserVerbs.MaxAccounts} users and teams at most"
             );
         var team = new Team(name, book.NextId(f.Users.IsSystemId), members) { Directory = directory };
-        return AccountBook.Store(Revision.None with { Note = $"add team {name}, gid {team.Gid}" }, team);
+        return AccountTable.Store(Revision.None with { Note = $"add team {name}, gid {team.Gid}" }, team);
     }
 
     private static AdminVerdict Update(AdminFacts f, Func<Team, Team> change)
@@ -77,8 +77,8 @@ internal static class TeamVerbs
         var note = $"team {f.Request.Verb} {string.Join(' ', f.Request.Arguments)}";
         return Change(
             now =>
-                AccountBook.Of(now).Team(f.Word(0)) is { } team
-                    ? AccountBook.Store(Revision.None with { Note = note }, change(team))
+                AccountTable.Of(now).Team(f.Word(0)) is { } team
+                    ? AccountTable.Store(Revision.None with { Note = note }, change(team))
                     : Revision.Refuse(
                         Errno.NoEntry,
                         $"the instance has no team '{f.Word(0)}': 'eos team ls' lists them"

@@ -68,7 +68,7 @@ internal static class UserVerbs
     /// <summary>
     /// Policies and mapping rules name users and teams, so a namesake would get the rights of a removed one.
     /// </summary>
-    public static Revision? RefuseUsedName(AdminFacts f, AccountBook book) =>
+    public static Revision? RefuseUsedName(AdminFacts f, AccountTable book) =>
         book.WasUsed(f.Word(0)) && !f.Has("reuse-name")
             ? Revision.Refuse(
                 Errno.Exists,
@@ -93,18 +93,18 @@ internal static class UserVerbs
         {
             Directory = home,
             OwnerIn = now =>
-                AccountBook.Of(now).User(name) is { } user ? new Owner(user.Uid, user.Gid)
+                AccountTable.Of(now).User(name) is { } user ? new Owner(user.Uid, user.Gid)
                 : uid is { } id ? new Owner(id, 0)
                 : null,
             Exists = f.Users.Accounts.User(name) is not null,
             Revise = (now, path) => Create(f, now, uid, path),
-            Describe = (now, lines) => Invited(f, facts, AccountBook.Of(now).User(name)!, lines),
+            Describe = (now, lines) => Invited(f, facts, AccountTable.Of(now).User(name)!, lines),
         });
     }
 
     private static Revision Create(AdminFacts f, InstanceState now, uint? wanted, string home)
     {
-        var (name, book) = (f.Word(0), AccountBook.Of(now));
+        var (name, book) = (f.Word(0), AccountTable.Of(now));
         if (book.User(name) is not null)
             return Revision.None;
         if (book.Team(name) is not null)
@@ -124,7 +124,7 @@ internal static class UserVerbs
             HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null,
             Email = f.Option("email").ToLowerInvariant(),
         };
-        var revision = AccountBook.Store(
+        var revision = AccountTable.Store(
             Revision.None with
             {
                 Note = $"add user {name}, uid {uid}",
@@ -169,7 +169,7 @@ internal static class UserVerbs
                         f.Has("email") ? one with { Email = f.Option("email").ToLowerInvariant(), Subject = "" } : one
                     )
                 ),
-            Describe = (now, lines) => Invited(f, facts, AccountBook.Of(now).User(user.Uid)!, lines),
+            Describe = (now, lines) => Invited(f, facts, AccountTable.Of(now).User(user.Uid)!, lines),
         });
 
     /// <summary>The user with the code of the invitation, then the nodes, whose consoles accept it.</summary>
@@ -188,15 +188,15 @@ internal static class UserVerbs
         Change(now => Revise(f, now, change), $"success: {f.Request.Verb}d user {f.Word(0)}");
 
     private static Revision Revise(AdminFacts f, InstanceState now, Func<Account, Account> change) =>
-        AccountBook.Of(now).User(f.Word(0)) is { } user
-            ? AccountBook.Store(Revision.None with { Note = $"{f.Request.Verb} user {user.Name}" }, change(user))
+        AccountTable.Of(now).User(f.Word(0)) is { } user
+            ? AccountTable.Store(Revision.None with { Note = $"{f.Request.Verb} user {user.Name}" }, change(user))
             : Revision.Refuse(Errno.NoEntry, Missing(f));
 
     private static AdminVerdict Remove(AdminFacts f, Account user, ImmutableArray<CredentialVerbs.Credential> all) =>
         Change(
             now =>
             {
-                var revision = AccountBook
+                var revision = AccountTable
                     .Of(now)
                     .Teams.Where(team => team.Members.Contains(user.Uid))
                     .Aggregate(
@@ -204,9 +204,9 @@ internal static class UserVerbs
                             .RevokeAll(now, user.Uid, all, f.Now)
                             .And(VidBook.Section, $"{user.Uid}:root", null),
                         (others, team) =>
-                            AccountBook.Store(others, team with { Members = team.Members.Remove(user.Uid) })
+                            AccountTable.Store(others, team with { Members = team.Members.Remove(user.Uid) })
                     );
-                return AccountBook.Store(
+                return AccountTable.Store(
                     revision with
                     {
                         Note = $"remove user {user.Name}",

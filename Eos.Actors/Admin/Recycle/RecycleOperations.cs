@@ -131,9 +131,14 @@ internal sealed class RecycleListOperation(
     }
 
     /// <summary>The key is the tenth word.</summary>
-    private static string Line(RecycleItem item) =>
-        $"{Date(item.Deleted), -24} {item.Owner.Uid, -8} {item.Owner.Gid, -8} {item.Bytes, -12} {Type(item), -13} "
-        + $"{item.Key, -21} {(item.Key.IsTree ? item.Path + "/" : item.Path), -64} {item.Trace}";
+    private string Line(RecycleItem item)
+    {
+        var accounts = AccountTable.Of(Asked.Instance);
+        var user = accounts.User(item.Owner.Uid) is { IsRemoved: false } account ? account.Name : $"{item.Owner.Uid}";
+        var group = accounts.GroupName(item.Owner.Gid) ?? $"{item.Owner.Gid}";
+        return $"{Date(item.Deleted), -24} {user, -8} {group, -8} {item.Bytes, -12} {Type(item), -13} "
+            + $"{item.Key, -21} {(item.Key.IsTree ? item.Path + "/" : item.Path), -64} {item.Trace}";
+    }
 
     private AdminRecord Record(RecycleItem item) =>
         AdminRecord

@@ -3,6 +3,8 @@ using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Services;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
@@ -79,6 +81,9 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         if (clears && jobs.Count > 0 && !await RunnerProtocol.SendAsync(Context, removal, Facts.Settings.NodePatience))
             return new Unknown(Op, "the master has not answered");
 
+        if (!clears && !hasMore && service == RunnerProtocol.Converter && asked.Word(1).Length == 0)
+            jobs.AddRange(await ReadLruConversionsAsync());
+
         var records = jobs.Select(job =>
             AdminRecord.Empty.Add("fxid", job.File.ToString()).Add("job", job.Text).Add("tries", job.Tries)
         );
@@ -89,6 +94,14 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
             hasMore ? jobs[^1].File.Value : 0
         );
     }
+
+    /// <summary>The LRU service queues nothing: its walk converts files as it finds them.</summary>
+    private async Task<IEnumerable<StoredJob>> ReadLruConversionsAsync() =>
+        from status in await ServiceRows.ReadServicesAsync(Context) ?? []
+        where status.Name == LruService.ServiceName
+        from note in status.Jobs
+        where Conversion.IsTextFor(new FileId(note.File), note.Text)
+        select new StoredJob(new FileId(note.File), "", note.Text, default, default);
 }
 
 /// <summary>`ns tracker clear`: services give up their running jobs.</summary>

@@ -8,7 +8,7 @@ using Eos.Instance;
 namespace Eos.Identity;
 
 /// <summary>The users, teams and logins of one state of the instance. Immutable.</summary>
-internal sealed class AccountBook
+internal sealed class AccountTable
 {
     /// <summary>Users and teams get their ids from here on, above those of the system's accounts.</summary>
     public const uint FirstId = 70_000;
@@ -18,7 +18,7 @@ internal sealed class AccountBook
     private const string UserSection = InstanceState.AccountPrefix + "user",
         TeamSection = InstanceState.AccountPrefix + "team";
 
-    private static readonly ConditionalWeakTable<InstanceState, AccountBook> Parsed = [];
+    private static readonly ConditionalWeakTable<InstanceState, AccountTable> Parsed = [];
 
     private readonly FrozenDictionary<uint, Account> _users;
     private readonly FrozenDictionary<uint, Team> _teams;
@@ -27,7 +27,7 @@ internal sealed class AccountBook
     private readonly FrozenDictionary<uint, string> _groupNames;
     private readonly ILookup<uint, uint> _memberships;
 
-    private AccountBook(InstanceState instance)
+    private AccountTable(InstanceState instance)
     {
         _users = Read<Account>(instance, UserSection).ToFrozenDictionary(row => row.Value.Uid, row => row.Value);
         _teams = Read<Team>(instance, TeamSection).ToFrozenDictionary(row => row.Value.Gid, row => row.Value);
@@ -44,7 +44,7 @@ internal sealed class AccountBook
         Logins = Read<StoredLogin>(instance, LoginSection).ToFrozenDictionary();
     }
 
-    public static AccountBook Empty { get; } = new(InstanceState.Empty);
+    public static AccountTable Empty { get; } = new(InstanceState.Empty);
 
     public IEnumerable<Account> Users => _userNames.Values.OrderBy(user => user.Name, StringComparer.Ordinal);
 
@@ -55,7 +55,7 @@ internal sealed class AccountBook
     /// <summary>Users and teams, the removed ones included.</summary>
     public int Count => _users.Count + _teams.Count;
 
-    public static AccountBook Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
+    public static AccountTable Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
 
     public static Revision Store(Revision revision, Account user) =>
         revision.And(UserSection, $"{user.Uid}", Write(user));

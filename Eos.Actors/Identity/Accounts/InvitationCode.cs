@@ -20,7 +20,7 @@ internal static class InvitationCode
     }
 
     /// <summary>The user whose open invitation it is. Null: it is wrong, used or expired.</summary>
-    public static Account? Open(string code, AccountBook accounts, CapabilityKeys keys, Instant now) =>
+    public static Account? Open(string code, AccountTable accounts, CapabilityKeys keys, Instant now) =>
         uint.TryParse(code.Split('.')[0], CultureInfo.InvariantCulture, out var uid)
         && accounts.User(uid) is { Invitation.Length: > 0 } user
         && user.InvitationExpires > now.Seconds

@@ -70,7 +70,7 @@ internal static class Lineage
         foreach (var id in Ids(lineage))
         {
             var uid = UserOf(id);
-            if (uid is not null && AccountBook.Of(instance).IsDisabled(uid.Value))
+            if (uid is not null && AccountTable.Of(instance).IsDisabled(uid.Value))
                 return Disabled;
             if (uid is null ? IsRevoked(id, instance) : id != OfUser(uid.Value, instance))
                 return Revoked;

@@ -78,7 +78,7 @@ internal static class FileCommand
                 else
                 {
                     var seen = parsed.GetValue(fullPath) ? await AskServersAsync(session, found, cancel) : null;
-                    Print(session.Out, form, found, seen, parsed.GetValue(proxy));
+                    Print(session, form, found, seen, parsed.GetValue(proxy));
                 }
                 return 0;
             }
@@ -134,8 +134,9 @@ internal static class FileCommand
         return seen;
     }
 
-    private static void Print(TextWriter output, Form form, IFinal found, IReadOnlyList<ReplicaState>? seen, bool proxy)
+    private static void Print(Session session, Form form, IFinal found, IReadOnlyList<ReplicaState>? seen, bool proxy)
     {
+        var output = session.Out;
         switch (found)
         {
             case FileInformation file:
@@ -144,7 +145,7 @@ internal static class FileCommand
                     {
                         Form.Json => FileInfoJson.Write(file, seen) + "\n",
                         Form.Monitoring => FileInfoText.Monitoring(file, seen) + "\n",
-                        _ => FileInfoText.Human(file, seen, proxy, TimeZoneInfo.Local),
+                        _ => FileInfoText.Human(file, seen, proxy, TimeZoneInfo.Local, session.Names),
                     }
                 );
                 break;
@@ -152,7 +153,7 @@ internal static class FileCommand
                 output.Write(
                     form == Form.Monitoring
                         ? DirectoryInfoText.Monitoring(directory) + "\n"
-                        : DirectoryInfoText.Human(directory, TimeZoneInfo.Local)
+                        : DirectoryInfoText.Human(directory, TimeZoneInfo.Local, session.Names)
                 );
                 break;
             default:

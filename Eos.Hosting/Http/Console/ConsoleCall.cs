@@ -38,22 +38,37 @@ internal sealed record ConsoleCall(
     /// <summary>Runs the route's command. A GET is answered with its records, an action with its text.</summary>
     public async Task RunAsync()
     {
-        var args = Route.ArgumentsFor(Values).All;
-        if (Route.Method != ConsoleRoutes.Get)
-        {
-            await TellAsync(await RunAsync(args, Cancel));
-            return;
-        }
+        if (Route.Method == ConsoleRoutes.Get)
+            await ListAsync(await ReadRecordsAsync());
+        else
+            await TellAsync(await RunAsync(Route.ArgumentsFor(Values).All, Cancel));
+    }
 
+    /// <summary>The records that the route's command prints.</summary>
+    public async Task<IEnumerable<JsonElement>> ReadRecordsAsync()
+    {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         deadline.CancelAfter(Parts.Settings.GatewayTimeout);
-        var printed = await RunAsync(["--json", .. args], deadline.Token);
-        using var json = JsonDocument.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
-        JsonElement[] records = json.RootElement.TryGetProperty("result", out var all)
-            ? [.. all.EnumerateArray()]
-            : [json.RootElement];
+        var printed = await RunAsync(["--json", .. Route.ArgumentsFor(Values).All], deadline.Token);
+        var json = JsonElement.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
+        JsonElement[] records = json.TryGetProperty("result", out var all) ? [.. all.EnumerateArray()] : [json];
         // a list without records comes as the lines of its heading
-        await ListAsync(records.Where(record => !record.TryGetProperty("line", out _)));
+        return records.Where(record => !record.TryGetProperty("line", out _));
+    }
+
+    /// <summary>Answers with records of entries, to which it adds the names of `uid` and `gid`.</summary>
+    public async Task ListWithOwnersAsync(IEnumerable<JsonElement> records)
+    {
+        var names = await Parts.Names.ReadAsync();
+        await ListAsync(
+            records.Select(record =>
+            {
+                var named = JsonObject.Create(record)!;
+                named["user"] = names.User(record.GetProperty("uid").GetUInt32());
+                named["group"] = names.Group(record.GetProperty("gid").GetUInt32());
+                return named;
+            })
+        );
     }
 
     /// <summary>What the command prints.</summary>

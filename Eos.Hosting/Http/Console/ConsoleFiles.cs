@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -46,13 +47,13 @@ internal static class ConsoleFiles
     {
         if (await DescribeLinkedFileAsync(call) is not { } info)
         {
-            await call.RunAsync();
+            await call.ListWithOwnersAsync(await call.ReadRecordsAsync());
             return;
         }
 
         info["path"] = call["path"];
         info["name"] = call["path"].Split('/')[^1];
-        await call.ListAsync([info]);
+        await call.ListWithOwnersAsync([JsonElement.Parse(info.ToJsonString())]);
     }
 
     /// <summary>Null: the path is not a hard link, or the caller may not enter the directory of its file.</summary>

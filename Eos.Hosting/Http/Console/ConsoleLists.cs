@@ -40,6 +40,9 @@ internal static class ConsoleLists
         await call.ListAsync(records, hasMore ? entries[^1].Name : null);
     }
 
+    public static async Task BinAsync(ConsoleCall call) =>
+        await call.ListWithOwnersAsync(await call.ReadRecordsAsync());
+
     public static async Task FilesAtRiskAsync(ConsoleCall call)
     {
         var records = new List<AdminRecord>();

@@ -172,11 +172,12 @@ internal static class ConsoleRoutes
             {
                 Warning = "The file reverts to this version. Its current contents are kept as a new version.",
             },
-            new(Get, "bin", "List your deleted files", "recycle ls", "{date?}"),
+            new(Get, "bin", "List your deleted files", "recycle ls", "{date?}") { Answer = ConsoleLists.BinAsync },
             new(Get, "bins", "List the deleted files of all users", "recycle ls", "{date?}")
             {
                 Options = "--all",
                 Needs = AdminRight.Root,
+                Answer = ConsoleLists.BinAsync,
             },
             new(Post, "bins/purge", "Delete permanently", "recycle purge")
             {

@@ -11,7 +11,7 @@ internal sealed class OwnerNames
 
     private (UserBook Book, long Until) _known = (UserBook.Empty, 0);
 
-    private volatile AccountBook _accounts = AccountBook.Empty;
+    private volatile AccountTable _accounts = AccountTable.Empty;
 
     public async ValueTask<UserBook> ReadAsync()
     {
@@ -32,7 +32,7 @@ internal sealed class OwnerNames
     {
         public Follower(OwnerNames names, IActorRef instance)
         {
-            Receive<InstanceProtocol.Published>(published => names._accounts = AccountBook.Of(published.State));
+            Receive<InstanceProtocol.Published>(published => names._accounts = AccountTable.Of(published.State));
             instance.Tell(new InstanceProtocol.Subscribe());
         }
     }

@@ -32,6 +32,28 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Fact]
+    public async Task A_running_conversion_of_a_rule_is_listed()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        await space.PutAsync("f");
+        var file = await space.RecordAsync("f");
+        var target = Instance.VolumeOf(space.Filesystems.Except(file.Content.Locations).Single());
+        target.Writable.Reset();
+        try
+        {
+            await MustAsync($"convert rule {space.Directory} replica:2");
+            await StartLruAsync();
+
+            await SaysAsync($"fxid={file.Id} job={file.Id.Value:x16}:", "convert list -m");
+        }
+        finally
+        {
+            target.Writable.Set();
+        }
+        await SaysAsync("no pending conversions", "convert list");
+    }
+
+    [Fact]
     public async Task Above_the_high_watermark_the_oldest_files_go_until_the_low_one()
     {
         var space = await NewSpaceAsync("plain", 0);

@@ -114,7 +114,9 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             """
             enroll fay --quota 1M; H=/eos/dev/home/fay
             head -c 2000000 /dev/zero >large; fails quota as fay eos cp /mnt/large $H/large
-            echo text >text; as fay eos cp /mnt/text $H/gone; as fay eos rm $H/gone; has $H/gone "$(as fay eos recycle ls)"
+            echo text >text; as fay eos cp /mnt/text $H/gone; as fay eos rm $H/gone
+            has $H/gone "$(as fay eos recycle ls | grep ' fay  *fay ')"
+            has 'Owner: fay Group: fay' "$(as fay eos fileinfo $H)"
             s3 fay s3api create-bucket --bucket limited
             s3 fay s3api put-object --bucket limited --key in/a --body text --storage-class STANDARD_IA
             s3 fay s3api put-object --bucket limited --key out --body text
@@ -206,7 +208,15 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
               'click:Log in with password' see:moved click:Preview 'see:no preview'
             export SSL_CERT_FILE=$CA
             echo "ida's password" | as ida eos login https://proxy:443 --user ida
-            has moved "$(as ida eos ls $H)"
+            as ida eos cp /mnt/random $H/command; as ida eos cat $H/moved | cmp - random
+            as ida sh -ec 'mkdir m; eos mount m; echo more >>m/dev/home/ida/command'
+            is more "$(as ida tail -c 5 m/dev/home/ida/command)"; as ida eos umount m
+            tunnel() {
+              web -H 'Connection: upgrade' -H 'Upgrade: websocket' -H 'Sec-WebSocket-Version: 13' \
+                -H "Sec-WebSocket-Key: $(head -c 16 random | base64)" "$@"
+            }
+            fails 'not a data port' tunnel https://proxy/client?data=host1:2552
+            CA=/mnt/ca.pem fails 'trusted proxy' tunnel --interface 10.9.0.253 https://host1:8443/client?data=host1:8001
             """
         );
 

@@ -52,7 +52,7 @@ public sealed partial class NamespaceInMemory
             OwnIds = _ownIds,
             IsLearning = IsLearning,
             Instance = () => Instance.State,
-            Users = () => Users.With(AccountBook.Of(Instance.State)),
+            Users = () => Users.With(AccountTable.Of(Instance.State)),
             Locations = _locations,
             Deletion = DeletionGate,
         };

@@ -167,7 +167,7 @@ function permissions(path, info, isFile) {
     const rules = ["sys.acl", "user.acl"].flatMap((key) => info.xattr?.[key] ?? []).join(",");
     const change = (route, fields) => [" ", action("Change", route, { ...options, fields })];
     return properties([
-        ["Owner", [`uid ${info.uid}, gid ${info.gid}`, change("files/chown")]],
+        ["Owner", [`${info.user}:${info.group}`, change("files/chown")]],
         ["Mode", [h("code", letters(info.mode)), change("files/chmod", { mode: { value: octal(info.mode) } })]],
         ["ACL", [rules ? name(rules) : isFile ? "same as its directory" : "none", change("files/acl")]],
     ]);
@@ -225,7 +225,7 @@ export function bin(query) {
             [
                 ["Path", (item) => [name(item["restore-path"]), item.type !== "file" && "/"], "text"],
                 ["Size", (item) => bytes(item.size), "number"],
-                ["Owner", (item) => `uid ${item.uid}`, "minor"],
+                ["Owner", (item) => item.user, "minor"],
                 ["Deleted", (item) => time(item["deletion-time"])],
                 ["", rowActions, "actions"],
             ],
