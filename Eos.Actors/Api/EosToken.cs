@@ -112,7 +112,7 @@ public static class SignedToken
     public static string Sign(EosToken token, ReadOnlySpan<byte> key)
     {
         var body = Body.Encode(token);
-        var whole = Whole.Encode((body, HMACSHA256.HashData(key, body)));
+        var whole = Whole.Encode((body, Hmac.Sha256(key, body)));
         using var packed = new MemoryStream();
         using (var zip = new ZLibStream(packed, CompressionLevel.SmallestSize, leaveOpen: true))
             zip.Write(whole);
@@ -125,7 +125,7 @@ public static class SignedToken
     {
         if (Read(text) is not { } read)
             return No(Errno.Invalid, "the token can't be decoded");
-        if (!CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(key, read.Body.Span), read.Mac.Span))
+        if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, read.Body.Span), read.Mac.Span))
             return No(Errno.NotPermitted, "the token has a bad signature");
         var token = read.Token;
         if (generation == 0)

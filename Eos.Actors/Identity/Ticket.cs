@@ -98,12 +98,12 @@ public static class SignedTicket
     /// A secret of its own that follows from the one that signs capabilities, so that every node has it.
     /// </summary>
     public static byte[] KeyOf(CapabilityKey key) =>
-        [.. Secrets.GetValue(key, one => HMACSHA256.HashData(one.Secret.AsSpan(), "eos ticket"u8))];
+        [.. Secrets.GetValue(key, one => Hmac.Sha256(one.Secret.AsSpan(), "eos ticket"u8))];
 
     public static string Sign(Ticket ticket, ReadOnlySpan<byte> key)
     {
         var body = Body.Encode(ticket);
-        return Base64Url.EncodeToString(Whole.Encode((body, HMACSHA256.HashData(key, body))));
+        return Base64Url.EncodeToString(Whole.Encode((body, Hmac.Sha256(key, body))));
     }
 
     public static TicketCheck Open(string text, ReadOnlySpan<byte> key, Instant now)
@@ -113,7 +113,7 @@ public static class SignedTicket
         try
         {
             var (body, mac) = Whole.Decode(Base64Url.DecodeFromChars(text));
-            if (!CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(key, body.Span), mac.Span))
+            if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, body.Span), mac.Span))
                 return No(Errno.NotPermitted, "the ticket has a bad signature");
             var ticket = Body.Decode(body);
             return ticket.Expires <= now

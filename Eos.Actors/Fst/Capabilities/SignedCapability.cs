@@ -117,7 +117,7 @@ public static class SignedCapability
     }
 
     private static string Mac(string signed, CapabilityKey key) =>
-        Base64Url.EncodeToString(HMACSHA256.HashData(key.Secret.AsSpan(), Encoding.ASCII.GetBytes(signed)));
+        Base64Url.EncodeToString(Hmac.Sha256(key.Secret.AsSpan(), Encoding.ASCII.GetBytes(signed)));
 
     private static CapabilityCheck Refuse(Errno why, string text) => new(null, new Refusal(why, text));
 

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using System.Globalization;
-using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Views;
@@ -19,7 +19,7 @@ public static class TokenRules
     /// <summary>
     /// A secret of its own that follows from the one that signs capabilities, so that every node has it.
     /// </summary>
-    public static byte[] KeyOf(CapabilityKey key) => HMACSHA256.HashData(key.Secret.AsSpan(), "eos token"u8);
+    public static byte[] KeyOf(CapabilityKey key) => Hmac.Sha256(key.Secret.AsSpan(), "eos token"u8);
 
     /// <summary>Key `token.generation` of the space `default`; 0, as without one: tokens are switched off.</summary>
     public static ulong GenerationOf(ViewConfiguration configuration) =>

@@ -70,13 +70,13 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     public static string Sign(byte[] key, string text) =>
-        Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text)));
+        Convert.ToHexStringLower(Hmac.Sha256(key, Encoding.UTF8.GetBytes(text)));
 
     public byte[] KeyOf(string secret) =>
         Scope
             .Split('/')
             .Aggregate(Encoding.UTF8.GetBytes($"AWS4{secret}"), (key, part) =>
-                HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(part))
+                Hmac.Sha256(key, Encoding.UTF8.GetBytes(part))
             );
 
     /// <summary>Whoever holds a presigned URL must not be able to add a header that means something.</summary>
