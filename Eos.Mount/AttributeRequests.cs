@@ -1,4 +1,3 @@
-using System.Text;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
@@ -32,7 +31,9 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var node = parts.Nodes[request.Node];
         var client = request.Caller;
         var young = node.IsDirectory ? null : parts.Leases.YouthOf(node.Sighting?.Asked, client);
-        if ((parts.Leases.LifeOf(node, client) ?? young) is { } life)
+        // A program that follows a growing file must see its new length within the time of the cache.
+        var margin = node.Open is { Readers.Count: > 0 } ? parts.Options.Cache / 2 : TimeSpan.Zero;
+        if ((parts.Leases.LifeOf(node, client) ?? young) - margin is { Ticks: > 0 } life)
         {
             request.Answer(new FuseAnswer().Attributes(node.Attributes, life));
             return;
@@ -48,7 +49,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             // programs that have it open get what is known
         }
 
-        request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache));
+        request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache - margin));
     }
 
     public async Task SetAsync(FuseRequest request)
@@ -78,7 +79,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
 
     public Task ReadLinkAsync(FuseRequest request)
     {
-        request.Answer(Encoding.UTF8.GetBytes(parts.Nodes[request.Node].Stored.Target));
+        request.Answer(NameBytes.ToBytes(parts.Nodes[request.Node].Stored.Target));
         return Task.CompletedTask;
     }
 
@@ -126,8 +127,10 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if (wanted.Size is { } size)
         {
             var writer = wanted.Handle is { } handle ? files[handle].Client : client;
-            if (!node.IsRemoved)
-                await parts.Finder.LocateAsync(node, writer, wanted.Handle is null ? Rights.Write : Rights.None);
+            if (!node.IsRemoved && wanted.Handle is not null)
+                await file.Hold.LocateAsync(writer, Rights.Write);
+            else if (!node.IsRemoved)
+                await parts.Finder.LocateAsync(node, writer, Rights.Write);
             else if (wanted.Handle is null)
                 files.RequireAlikeOpen(file, client, reads: false, writes: true);
             await file.TruncateAsync(writer, size, mayWait: wanted.Handle is not null);
@@ -151,7 +154,27 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             }
         }
 
-        await ChangeAsync(node, client, wanted);
+        await ChangeAsync(node, client, Defer(file, client, wanted));
+    }
+
+    /// <summary>Leaves a wider mode and the access time to the commit of a new file, as `tar` sets them.</summary>
+    /// <returns>What is still to be sent.</returns>
+    private static Wanted Defer(OpenFile file, EosClient client, Wanted wanted)
+    {
+        if (file.Changes is not { } changes || file.Node.IsRemoved)
+            return wanted;
+        var mayDefer = file.Hold.DefersSettings == client && changes.Writer == client;
+        var stored = file.Node.Stored.Attributes.Mode;
+        var mode = mayDefer && wanted.Mode is { } bits and <= 0x1ff && (bits & stored) == stored ? wanted.Mode : null;
+        var accessed = mayDefer && wanted.Accessed > Instant.Epoch ? wanted.Accessed : null;
+        changes.Defer(earlier =>
+            new(wanted.Mode is null ? earlier.Mode : mode, wanted.Accessed is null ? earlier.Accessed : accessed)
+        );
+        return wanted with
+        {
+            Mode = mode is null ? wanted.Mode : null,
+            Accessed = accessed is null ? wanted.Accessed : null,
+        };
     }
 
     private async Task ChangeAsync(Node node, EosClient client, Wanted wanted)
@@ -196,13 +219,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
 
         bool IsYoung() => parts.Leases.YouthOf(node.Sighting?.Asked, client) is not null;
 
-        Task AskAsync(Func<Head, string, IRequest> change) =>
-            parts.Leases.ChangingAsync(
-                node,
-                parts.Finder.AtAsync(node, client, at =>
-                    client.AskAsync<Done>(head => change(at.On(head), at.Path), default)
-                )
-            );
+        Task AskAsync(Func<Head, string, IRequest> change) => parts.Finder.ChangeAsync(node, client, change);
     }
 
     /// <summary>`fuse_setattr_in`; null: it stays.</summary>

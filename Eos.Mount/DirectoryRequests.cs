@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Wire;
@@ -60,7 +59,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         var answer = new FuseAnswer();
         foreach (var row in listing.Rows)
         {
-            var name = Encoding.UTF8.GetBytes(row.Entry.Name);
+            var name = NameBytes.ToBytes(row.Entry.Name);
             var padding = -name.Length & 7;
             if (answer.Bytes.Length + FuseAnswer.EntrySize + RowSize + name.Length + padding > room)
                 break;

@@ -43,7 +43,7 @@ internal sealed class ExtendedRequests(MountParts parts)
                 || (key.StartsWith("user.", StringComparison.Ordinal) && !ObjectAttributes.IsBucketSetting(key))
             )
             .Select(key => AclAttributes.NameOf(key) ?? key);
-        Answer(request, request.U32(), Encoding.UTF8.GetBytes(string.Concat(keys.Select(key => key + '\0'))));
+        Answer(request, request.U32(), [.. keys.SelectMany(key => NameBytes.ToBytes(key + '\0'))]);
     }
 
     public async Task SetAsync(FuseRequest request)
@@ -74,6 +74,7 @@ internal sealed class ExtendedRequests(MountParts parts)
         await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
         if (PosixAcl.IsKey(key))
         {
+            parts.Nodes[request.Node].Open?.Changes?.Defer(settings => settings with { Mode = null });
             await parts.Finder.LocateAsync(parts.Nodes[request.Node], request.Caller);
             parts.Channel.ExpireAttributes(request.Node);
         }

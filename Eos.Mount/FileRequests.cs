@@ -1,6 +1,7 @@
 using System.Buffers;
 using Eos.Api;
 using Eos.Client;
+using Eos.Gateway;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
 
@@ -9,7 +10,9 @@ namespace Eos.Mount;
 /// <summary>What programs do with descriptors: open, read, write, sync, lock and close.</summary>
 internal sealed class FileRequests(MountParts parts, OpenFiles files)
 {
-    private const uint KeepsCache = 2,
+    private const uint IsDirect = 1,
+        KeepsCache = 2,
+        KeepsSize = 1,
         IsOfPageCache = 1,
         IsOfFlock = 1,
         ReadLock = 0,
@@ -24,23 +27,37 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var flags = (OpenFlags)request.U32();
         if ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0)
             await ProcessLogin.RequireNoSecretAsync(request.Pid);
-        await OpenAsync(request, node, flags, new FuseAnswer(), isNew: false);
+        await OpenAsync(request, node, flags, new FuseAnswer(), made: null);
     }
 
     /// <param name="answer">Its beginning.</param>
-    /// <param name="isNew">The caller has just made the file.</param>
-    public async Task OpenAsync(FuseRequest request, Node node, OpenFlags flags, FuseAnswer answer, bool isNew)
+    /// <param name="made">The answer by which the caller has just made the file; null: he has not.</param>
+    public async Task OpenAsync(
+        FuseRequest request,
+        Node node,
+        OpenFlags flags,
+        FuseAnswer answer,
+        GatewayProtocol.IFinal? made
+    )
     {
         var handle = files.Open(node, request.Caller, flags);
         var isOpen = false;
         try
         {
             using var turn = await handle.File.Turns.TakeAsync();
-            var keepsCache = !isNew && await CheckAsync(handle, flags);
-            if (flags.HasFlag(OpenFlags.Truncate) && !isNew && !request.IsAnswered)
+            var keepsCache = made is null && await CheckAsync(handle, flags);
+            if (made is HoldProtocol.FileHeld held)
+                handle.File.Hold.Accept(handle.Client, held);
+            else if (!node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
+                await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
+            if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
                 await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
             files.Note(handle);
-            isOpen = request.Answer(answer.U64(handle.Id).U32(keepsCache ? KeepsCache : 0).U32(0));
+            // The kernel does not know where an append ends up, so readers must not get it from the page cache.
+            var isDirect = flags.HasFlag(OpenFlags.WriteOnly | OpenFlags.Append);
+            isOpen = request.Answer(
+                answer.U64(handle.Id).U32((keepsCache ? KeepsCache : 0) | (isDirect ? IsDirect : 0)).U32(0)
+            );
         }
         finally
         {
@@ -70,11 +87,10 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var file = handle.File;
         using (await file.Turns.TakeAsync())
         {
-            await files.MakeRoomAsync(file, size);
-            await file.AdmitAsync(handle.Client);
-
-            // nothing comes between a write and its answer, so the journal has both or neither
-            file.Write(handle.Client, offset, request.Skip(4).Take(size).Span, isAppend);
+            if (parts.Unanswered.WasSent(request))
+                await file.CommitAsync();
+            else
+                await WriteAsync(request, handle, isAppend ? null : offset, request.Skip(4).Take(size));
             request.Answer(new FuseAnswer().U32((uint)size).U32(0));
             if (!isAppend || file.End == offset + size)
                 return;
@@ -82,6 +98,24 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
         // the kernel knew an old length, and has put the bytes at the wrong place of its cache
         await parts.Channel.ExpireBytesAsync(request.Node);
+    }
+
+    /// <summary>`fallocate`. It checks the quota and sets the length, but reserves nothing on disks.</summary>
+    public async Task AllocateAsync(FuseRequest request)
+    {
+        var handle = files[request.U64()];
+        var end = (long)request.U64() + (long)request.U64();
+        var mode = request.U32();
+        if (mode is not (0 or KeepsSize))
+            throw new EosException(Errno.NotSupported, "ranges cannot be zeroed, removed or inserted");
+
+        var file = handle.File;
+        using var turn = await file.Turns.TakeAsync();
+        if (file.Changes is { AreAppends: true })
+            await file.CommitAsync();
+        await file.AdmitAsync(handle.Client, end, 0);
+        if (mode != KeepsSize && end > file.Length)
+            await file.TruncateAsync(handle.Client, end, mayWait: true);
     }
 
     /// <summary>`close`, also of a copy of the descriptor.</summary>
@@ -145,6 +179,36 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             await locks.ReleaseAsync(wanted);
     }
 
+    /// <summary>Buffers a write, or commits it if the file is shared.</summary>
+    /// <param name="offset">Null: it is an append.</param>
+    private async Task WriteAsync(FuseRequest request, Handle handle, long? offset, ReadOnlyMemory<byte> bytes)
+    {
+        var file = handle.File;
+        await files.MakeRoomAsync(file, bytes.Length);
+        bool hadChanges;
+        try
+        {
+            hadChanges = await SpoolAsync();
+        }
+        catch (IOException full) when (full.HResult is (int)Errno.NoSpace or (int)Errno.QuotaExceeded)
+        {
+            await files.EmptySpoolAsync(file);
+            hadChanges = await SpoolAsync();
+        }
+        if (file.Hold.WritesThrough)
+            await file.CommitLastAsync(hadChanges);
+
+        async Task<bool> SpoolAsync()
+        {
+            await file.AdmitAsync(handle.Client, offset, bytes.Length);
+            var isFurther = file.Changes is not null;
+            file.Write(handle.Client, offset ?? 0, bytes.Span, isAppend: offset is null);
+            if (file.Hold.WritesThrough)
+                parts.Unanswered.NoteApplied(request);
+            return isFurther;
+        }
+    }
+
     /// <summary>Asks the instance at each open, so that a program sees all that was closed before.</summary>
     /// <returns>Whether the bytes that the kernel has are still good.</returns>
     private async Task<bool> CheckAsync(Handle handle, OpenFlags flags)
@@ -155,7 +219,9 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         if (node.IsRemoved)
         {
             files.RequireAlikeOpen(file, handle.Client, reads, handle.Writes, handle);
-            return file.Users > 1 && file.HasAllBytes ? true : throw NodeTable.Gone();
+            return file is { Users: > 1, HasAllBytes: true, Hold.IsRemovedElsewhere: false }
+                ? true
+                : throw NodeTable.Gone();
         }
 
         var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);

@@ -50,6 +50,7 @@ internal sealed class FileSystem
             [Opcode.Open] = opens.OpenAsync,
             [Opcode.Read] = opens.ReadAsync,
             [Opcode.Write] = opens.WriteAsync,
+            [Opcode.Allocate] = opens.AllocateAsync,
             [Opcode.Flush] = opens.FlushAsync,
             [Opcode.Sync] = opens.SyncAsync,
             [Opcode.Release] = opens.ReleaseAsync,
@@ -126,6 +127,7 @@ internal sealed class FileSystem
                 or Opcode.ReleaseDirectory
                 or Opcode.Read
                 or Opcode.Write
+                or Opcode.Allocate
                 or Opcode.Flush
                 or Opcode.Sync
                 or Opcode.Release

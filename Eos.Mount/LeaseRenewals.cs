@@ -1,3 +1,4 @@
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.LeaseProtocol;
 
@@ -21,24 +22,30 @@ internal sealed class LeaseRenewals(MountParts parts, Action<string> evicted)
             return;
 
         (_sentAt, _isWaiting) = (now, true);
-        var terms = await AskAsync(
-            parts.Leases.NextRenewal(parts.Mount, $"{parts.Options.Path} on {parts.Options.Folder}")
-        );
+        var renewed = await AskAsync(parts.Client, parts.Leases.NextRenewal(parts.Mount, PlaceOf(parts.Options)));
+        var terms = renewed.Terms;
         _isWaiting = false;
+        parts.Leases.HasOpenState |= renewed.HasOpenState;
         parts.Leases.Accept(terms, now);
         if (terms.Eviction.Length > 0)
             evicted(terms.Eviction);
     }
 
-    private async Task<Terms> AskAsync(Renewal renewal)
+    /// <summary>Asked before the first file is opened. Later renewals notice a finished upgrade.</summary>
+    public static async Task<bool> HasOpenStateAsync(EosClient client, MountOptions options, ulong mount) =>
+        (await AskAsync(client, new Renewal(mount, PlaceOf(options), 0, 0, [], []))).HasOpenState;
+
+    private static string PlaceOf(MountOptions options) => $"{options.Path} on {options.Folder}";
+
+    private static async Task<Renewed> AskAsync(EosClient client, Renewal renewal)
     {
         try
         {
-            return (await parts.Client.AskAsync<Renewed>(head => new Renew(head, renewal), default)).Terms;
+            return await client.AskAsync<Renewed>(head => new Renew(head, renewal), default);
         }
         catch (EosException)
         {
-            return Terms.None; // programs hear of the reason when they ask
+            return new Renewed(default, Terms.None); // programs hear of the reason when they ask
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class MountSession(
         MountParts Assemble((ulong Id, bool IsTrusted, LocalIds Ids) mount, FuseChannel channel, NodeTable nodes)
         {
             nodes.Ids = mount.Ids;
-            var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins);
+            var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins, mount.Id);
             var spools = new Spools(options.Spool, supervisor, inherited);
             return new MountParts(mount.Id, options, client, callers, channel, nodes, journal, spools, log);
         }
@@ -86,12 +86,15 @@ internal sealed class MountSession(
             throw distrust;
 
         var ids = await InTimeAsync(LocalIds.ReadAsync(client, options.AllowsOthers));
+        var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+        var hasOpenState = await InTimeAsync(LeaseRenewals.HasOpenStateAsync(client, options, id));
         var device = await Fusermount.MountAsync(options.Folder, FlagsOf(options, top));
         var channel = new FuseChannel(device);
         channel.Initialize();
-        var mount = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), distrust is null, ids);
+        var mount = (id, distrust is null, ids);
         var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.Show(top.Entry) }));
         journal.Put(Table.Mount, 0, MountCodec, mount);
+        parts.Leases.HasOpenState = hasOpenState;
         parts.Save();
         supervisor.Send(MessageKind.Device, device);
         return parts;

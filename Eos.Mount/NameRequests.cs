@@ -49,9 +49,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var name = request.Name();
         var target = request.Name();
 
-        // the instance would take it for the number of a file
-        var plain = EntryNumber.IsOne(target) ? $"./{target}" : target;
-        return MakeAsync(request, name, (head, path) => new MakeLink(head, path, plain, Replace: false));
+        return MakeLinkAsync(request, name, target);
     }
 
     public async Task LinkAsync(FuseRequest request)
@@ -60,7 +58,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var name = request.Name();
         if (file.Stored is { Kind: EntryKind.Link, Target: var target }) // it never changes, so a copy will do
         {
-            await MakeAsync(request, name, (head, path) => new MakeLink(head, path, target, Replace: false));
+            await MakeLinkAsync(request, name, target);
             return;
         }
 
@@ -85,10 +83,18 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var umask = request.U32();
         var name = request.Skip(4).Name();
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
-        Node? made = null;
+        var rights =
+            (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
+            | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) == 0 ? default : Rights.Write);
+        (Node Node, IFinal Answer)? made = null;
         try
         {
-            made = await ChangeAsync(request, name, (head, path) => NewFile(head, path, mode, umask));
+            made = await ChangeAsync(request, name, (head, path) =>
+                NewFile(head, path, mode, umask) with
+                {
+                    Opens = rights,
+                }
+            );
         }
         catch (EosException taken) when (taken.Why == Errno.Exists && !flags.HasFlag(OpenFlags.Exclusive))
         {
@@ -97,7 +103,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
         // what a later look finds may be another's file, so it is opened by the rights to that
         var isNew = made is not null;
-        var node = made ?? await LookAsync(request, name);
+        var node = made?.Node ?? await LookAsync(request, name);
         try
         {
             if (Node.TypeOf(node.Stored) != Node.FileType)
@@ -109,7 +115,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
                 node,
                 flags,
                 new FuseAnswer().Entry(node.Id, attributes, parts.Options.Cache),
-                isNew
+                made?.Answer
             );
         }
         catch (EosException)
@@ -247,14 +253,27 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
     }
 
+    private Task MakeLinkAsync(FuseRequest request, string name, string target)
+    {
+        // Earlier releases would take it for the number of a file.
+        var text = EntryNumber.IsOne(target) && !parts.Leases.HasOpenState ? $"./{target}" : target;
+        return MakeAsync(request, name, (head, path) =>
+            new MakeLink(head, path, text, Replace: false) { IsLiteral = true }
+        );
+    }
+
     private async Task MakeAsync(FuseRequest request, string name, Func<Head, string, IRequest> make)
     {
-        var node = await ChangeAsync(request, name, make) ?? await LookAsync(request, name);
+        var node = (await ChangeAsync(request, name, make))?.Node ?? await LookAsync(request, name);
         AnswerEntry(request, node, parts.Options.Cache);
     }
 
     /// <returns>What was made, if the answer describes it.</returns>
-    private async Task<Node?> ChangeAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
+    private async Task<(Node Node, IFinal Answer)?> ChangeAsync(
+        FuseRequest request,
+        string name,
+        Func<Head, string, IRequest> change
+    )
     {
         var parent = Nodes[request.Node];
         var asking = parts.Walker.InAsync([parent], request, () =>
@@ -263,12 +282,13 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             return parts.Unanswered.AskOnceAsync(request, head => change(at.On(head), at.Path));
         });
         await parts.Leases.ChangingAsync(parent, asking);
-        if (await asking is not Status made)
+        var answer = await asking;
+        if (((answer as Status)?.Entry ?? (answer as HoldProtocol.FileHeld)?.Entry) is not { } made)
             return null;
 
-        var node = Nodes.Add(parent, name, made.Entry, Nodes.Tick());
+        var node = Nodes.Add(parent, name, made, Nodes.Tick());
         parts.Leases.NoteOwn(node, request.Caller);
-        return node;
+        return (node, answer);
     }
 
     private async Task AnswerEntryAsync(FuseRequest request, string name) =>

@@ -88,6 +88,9 @@ public sealed record FileRecord(
     /// <inheritdoc cref="AppendMarks"/>
     internal string Appends { get; init; } = "";
 
+    /// <summary>Null: no mount has it open.</summary>
+    internal OpenState? Opened { get; init; }
+
     public FileRecord ChangedAt(Instant now) => this with { Times = Times.ChangedAt(now) };
 
     public FileRecord ModifiedAt(Instant now) => this with { Times = Times.ModifiedAt(now) };

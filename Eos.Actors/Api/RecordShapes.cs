@@ -70,6 +70,7 @@ public static class RecordShapes
             w.UInt(33, v.Special.Device);
             w.UInt(40, v.SetIds);
             w.Text(41, v.Appends);
+            w.Part(42, OpenState.Codec, v.Opened);
         },
         r => new FileRecord(
             new FileId(r.UInt(1)),
@@ -88,6 +89,7 @@ public static class RecordShapes
             Special = new SpecialFile(r.UInt32(32), r.UInt32(33)),
             SetIds = r.UInt32(40),
             Appends = r.Text(41),
+            Opened = r.OptionalPart(42, OpenState.Codec),
         }
     );
 

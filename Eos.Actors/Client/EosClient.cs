@@ -60,7 +60,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     public Action<string>? Warned { get; set; }
 
     /// <summary>Shared with clients for others, so that directories hear soon which answers have arrived.</summary>
-    private OpSequence Operations { get; } = new();
+    internal OpSequence Operations { get; } = new();
 
     /// <summary>The connections to data ports.</summary>
     internal Transfer DataPorts => _transfer.Value;
@@ -179,13 +179,15 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     {
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(options);
+        return await OpenWriteAsync(head => options.ToRequest(head, path) with { Excluded = excluded ?? [] }, cancel);
+    }
+
+    internal async Task<Redirect> OpenWriteAsync(Func<Head, OpenWrite> request, CancellationToken cancel)
+    {
         // The gateway can't choose again: a directory gives the same places to the same operation.
         for (var opens = 1; ; opens++)
         {
-            var redirect = await AskAsync<Redirect>(
-                head => options.ToRequest(head, path) with { Excluded = excluded ?? [] },
-                cancel
-            );
+            var redirect = await AskAsync<Redirect>(request, cancel);
             if (!redirect.IsOutdated || opens == MaxOpens)
                 return redirect;
         }

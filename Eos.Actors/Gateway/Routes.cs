@@ -30,6 +30,8 @@ public static class Routes
         }
         if (request is Administer command)
             return AdminOperation.Create(command, who, facts);
+        if (request.Head.Open is not null && TicketOperation.For(request, who, facts) is { } held)
+            return held;
         if (!Operations.TryGetValue(request.GetType(), out var constructor))
             return null;
 

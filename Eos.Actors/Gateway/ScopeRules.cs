@@ -29,6 +29,14 @@ internal static class ScopeRules
             List or Find => (request, Needing(Activities.List)),
             OpenRead or HandleProtocol.ReadHeld => (request, Needing(Activities.Download)),
             MountProtocol.HoldLocks or MountProtocol.ReadLocks => (request, Needing(Activities.Download)),
+            HoldProtocol.HoldFile x when x.Needs.HasFlag(MountProtocol.Rights.Write) => (
+                request,
+                Writing(Activities.Upload, x.Path)
+            ),
+            HoldProtocol.HoldFile x => (
+                request,
+                Needing(x.Needs == default ? Activities.ReadMetadata : Activities.Download)
+            ),
             OpenWrite x => (request, Writing(Activities.Upload, x.Path)),
             OpenUpdate x => (request, Writing(Activities.Upload, x.Path)),
             TouchFile x => (request, Writing(Activities.Upload, x.Path)),

@@ -42,6 +42,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with users, teams, POSIX permissions and bucket policies.</summary>
     public const int OfAccounts = 5;
 
+    /// <summary>The first format in which the records of files say which mounts have them open.</summary>
+    public const int OfOpenState = 5;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 

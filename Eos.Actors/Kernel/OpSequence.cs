@@ -16,10 +16,16 @@ public sealed class OpSequence
     /// <summary>Names a new lane. A simulation gives the same names in each run.</summary>
     internal Func<Guid> NewClient { get; init; } = Guid.NewGuid;
 
+    /// <summary>The mount whose id all operations carry from now on; 0: none.</summary>
+    internal ulong Mount { get; set; }
+
     /// <summary>A lane to itself until it is given back; its next operation.</summary>
     public Lane Begin()
     {
-        var lane = _free.TryPop(out var free) ? free : new Lane(NewClient());
+        var lane =
+            _free.TryPop(out var free) && (Mount == 0 || MountIds.Of(free.Op) == Mount)
+                ? free
+                : new Lane(Mount == 0 ? NewClient() : MountIds.Mark(NewClient(), Mount));
         lane.Advance();
         return lane;
     }

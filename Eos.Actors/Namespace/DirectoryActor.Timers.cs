@@ -28,6 +28,9 @@ public sealed partial class DirectoryActor
                 new Tick(),
                 OpenRules.TimeToNextIdle(_state, facts, _parts.Settings.TickInterval)
             );
+        if (!_state.Kept.IsEmpty && !Timers.IsTimerActive("kept") && _state.Kept.Values.Any(until => until > facts.Now))
+            Timers.StartSingleTimer("kept", new Tick(), OpenStateRules.Grace);
+
         var hasLeaving = !_state.Outbox.IsEmpty || !_state.Moves.IsEmpty;
         if (hasLeaving && !Timers.IsTimerActive("handovers"))
             Timers.StartSingleTimer("handovers", new RepeatHandovers(), _parts.Settings.HandoverInterval);

@@ -140,11 +140,12 @@ public sealed partial class DirectoryActor
             state = before.Apply(e);
             stored.Add(_parts.KeepsRows ? WithRows(before, e, state) : e);
         }
-        return new Turn(decision, reports, stored, state)
+        return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _parts.Clock.Now), reports, stored, state)
         {
             IsRest = message is Rest or Condense,
             IsVisible =
                 stored.Count > 0
+                && !OpenStateRules.AreSoft(decided.Events)
                 && !(
                     ReferenceEquals(state.Entries, _state.Entries)
                     && ReferenceEquals(state.Self, _state.Self)

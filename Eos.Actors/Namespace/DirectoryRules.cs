@@ -22,7 +22,7 @@ public static class DirectoryRules
             ICommand c => EscapedKeys.Add(s, LinkCounts.Add(s, DecideCommand(s, c, facts))),
             IQuery q => AnswerQuery(s, q, facts),
             NoteAccess m => AccessTimeRules.NoteAccess(s, m, facts),
-            FstProtocol.CommitFile c => LinkCounts.Add(s, OpenRules.CommitFile(s, c, facts)),
+            FstProtocol.CommitFile c => LinkCounts.Add(s, OpenStateRules.Commit(s, c, facts)),
             FstProtocol.AbandonOpen c => OpenRules.AbandonOpen(s, c, facts),
             FstProtocol.ReplicaDropped c => DeletionRules.ReplicaDropped(s, c, facts),
             FstProtocol.AttachReplica c => ReplicaRules.AttachReplica(s, c, facts),

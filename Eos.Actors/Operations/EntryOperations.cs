@@ -24,7 +24,7 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
         if (ReservedNames.CheckTarget(parent.Path.Child(path.Name)) is { } reserved)
             return Refuse(reserved);
         var target = request.Target;
-        if (EntryNumber.IsOne(target))
+        if (EntryNumber.IsOne(target) && !request.IsLiteral)
         {
             (var found, refused) = await ParseAsync(target);
             if (refused is not null)
@@ -87,6 +87,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
                 NewMode = request.NewMode,
                 Special = request.Special,
                 SetIds = request.SetIds,
+                Delegates = IsHeld && request.Opens.HasFlag(MountProtocol.Rights.Write),
                 Bucket = RulesOf(directory),
                 MustExist = mustExist || ReservedNames.MustExist(path),
             },
@@ -105,14 +106,28 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     private async Task<IFinal> DescribeAsync(DirectoryId directory, EosPath path) =>
         await AskAsync(Lookup(directory, path.Name)) switch
         {
-            DirectoryProtocol.Found { Entry: FileEntry { File: var file } } when file.Open.Op == Op => new Status(
-                Op,
-                path.ToString(),
-                EntryListing.ToEntry(path.Name, file)
-            ),
+            DirectoryProtocol.Found { Entry: FileEntry { File: var file } } found when file.Open.Op == Op => IsHeld
+                ? await HoldAsync(found.Self, path, file)
+                : new Status(Op, path.ToString(), EntryListing.ToEntry(path.Name, file)),
             DirectoryProtocol.Found { Entry: not null } => Refuse(Errno.Exists, $"{path}: is another file by now"),
             _ => new Done(Op),
         };
+
+    private bool IsHeld => request.Opens != default && Facts.Format >= Levels.OfOpenState;
+
+    /// <summary>Whoever creates a file may use it, whatever its mode is.</summary>
+    private async Task<IFinal> HoldAsync(DirectoryRecord directory, EosPath path, FileRecord file)
+    {
+        var usable = file with { Mode = file.Mode | 0x180 };
+        var rights = await FindLastingRightsAsync(request.Head, path, directory, usable, request.Opens);
+        var held = await new FileHolder(request.Head, Who, Facts, Context).DescribeAsync(
+            path,
+            file,
+            rights,
+            asksQuota: true
+        );
+        return held with { TakesSettings = !Facts.IsAudited && RewriteRules.TakesSettings(directory, Caller, file) };
+    }
 
     /// <summary>A file that is there is touched without quota.</summary>
     private async Task<Refusal?> AskQuotaForNewAsync(KnownPlace directory, EosPath path, string space)

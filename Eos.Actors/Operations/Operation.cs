@@ -5,6 +5,7 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Views;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -50,6 +51,34 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             new KeyCommands.LookupKey(found.Directory, Facts.NewOp(), EntryRoles.VisibleName(name), "")
         );
         return AccessRules.Check(Caller, found.Self, Intent.Read, (latest as DirectoryProtocol.Found)?.Entry);
+    }
+
+    /// <summary>
+    /// Which of the wanted rights a mount keeps while it has a file open. A file that is written once, and one whose
+    /// reads a workflow must allow, are checked at each request.
+    /// </summary>
+    private protected async Task<MountProtocol.Rights> FindLastingRightsAsync(
+        Head head,
+        EosPath real,
+        DirectoryRecord directory,
+        FileRecord file,
+        MountProtocol.Rights wanted
+    )
+    {
+        var reads =
+            wanted.HasFlag(MountProtocol.Rights.Read)
+            && !real.Role.IsObjectHistory()
+            && (Who.Scopes?.At($"{real}").HasFlag(Activities.Download) ?? true)
+            && (AccessRules.Check(Caller, directory, Intent.Read, file) ?? Limits.Denials.Object(real, "GetObject"))
+                is null
+            && (
+                WorkflowEvents.For(head, Who, null, Facts, Context) is not { } events
+                || !await events.HasAsync(WorkflowNames.Open, directory)
+            );
+        var writes =
+            wanted.HasFlag(MountProtocol.Rights.Write)
+            && AccessRules.Check(Caller, directory, Intent.Update, file) is null;
+        return (reads ? MountProtocol.Rights.Read : default) | (writes ? MountProtocol.Rights.Write : default);
     }
 
     /// <summary>

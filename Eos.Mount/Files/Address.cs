@@ -13,6 +13,9 @@ namespace Eos.Mount;
 /// <param name="Anchor">Null: the top is whatever has its path, and a number needs none.</param>
 internal readonly record struct Address(string Path, Anchor? Anchor)
 {
+    /// <summary>Finds an open file where the path does not; null: there is no ticket.</summary>
+    public OpenHandle? Handle { get; init; }
+
     /// <exception cref="Kernel.EosException">ESTALE: it must be located first.</exception>
     public static Address Of(Node node)
     {
@@ -36,7 +39,12 @@ internal readonly record struct Address(string Path, Anchor? Anchor)
 
     public static string NumberOf(Node node, ulong id) => $"{(node.IsDirectory ? "cid" : "fid")}:{id}";
 
-    public Head On(Head head) => Anchor is null ? head : head with { Anchors = head.Anchors.Add(Anchor) };
+    public Head On(Head head) =>
+        head with
+        {
+            Anchors = Anchor is null ? head.Anchors : head.Anchors.Add(Anchor),
+            Open = Handle ?? head.Open,
+        };
 
     private static bool Fits(string path) => Encoding.UTF8.GetByteCount(path) <= EosPath.MaxPath;
 

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Wire;
@@ -5,7 +6,7 @@ using Eos.Wire;
 namespace Eos.Mount;
 
 /// <summary>Appends were sent to this place, and no answer has said that they did not count.</summary>
-/// <param name="Mark">By which the file tells that try from others; see <see cref="Api.AppendMarks"/>.</param>
+/// <param name="Mark">By which the file tells that try from others; see <see cref="AppendMarks"/>.</param>
 /// <param name="Upload">The file that they were to become; 0: they were an update.</param>
 internal sealed record Doubt(long Offset, ulong Mark, FileId Upload);
 
@@ -64,6 +65,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
 
     public Doubt? Doubt { get; private set; }
 
+    /// <summary>What is set with their commit. Null: nothing.</summary>
+    public FileSettings? Settings { get; private set; }
+
     public Instant Modified { get; private set; } = SystemClock.Instance.Now;
 
     /// <summary>When they began, or a commit of them has last failed.</summary>
@@ -86,6 +90,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 Emptied = row.Emptied,
                 _hasOnlyAppends = row.AreAppends,
                 Doubt = row.Doubt,
+                Settings = row.Settings,
                 Modified = row.Modified,
             };
             foreach (var (start, end) in ranges.GetValueOrDefault(node, []))
@@ -101,7 +106,8 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     public FuseAttributes Over(FuseAttributes stored) =>
         stored with
         {
-            Mode = stored.Mode & ~Api.SetIds.Both,
+            Mode = (Settings?.Mode | (stored.Mode & Node.TypeBits)) ?? stored.Mode & ~SetIds.Both,
+            Accessed = Settings?.Accessed ?? stored.Accessed,
             Size = (ulong)LengthOver(stored.Size),
             Times = stored.Times.ModifiedAt(Modified),
         };
@@ -138,6 +144,12 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     {
         Kept = null;
         Emptied = null;
+        Note();
+    }
+
+    public void Defer(Func<FileSettings, FileSettings> change)
+    {
+        Settings = change(Settings ?? new(null, null)) is not (null, null) and var settings ? settings : null;
         Note();
     }
 
@@ -181,6 +193,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, _hasOnlyAppends, Modified, Doubt)
         {
             Emptied = Emptied,
+            Settings = Settings,
         };
         parts.Journal.Put(Table.Changes, node, Row.Codec, row);
     }
@@ -196,6 +209,8 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     )
     {
         public StoredVersion? Emptied { get; init; }
+
+        public FileSettings? Settings { get; init; }
 
         public static readonly Shape<Row> Codec = new(
             "mount-changes",
@@ -213,6 +228,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 w.Optional(10, v.Emptied?.File);
                 w.UInt(11, v.Emptied?.Size ?? 0);
                 w.At(12, v.Emptied?.Modified ?? Instant.Epoch);
+                w.Part(13, FileSettings.Codec, v.Settings);
             },
             r => new Row(
                 (MessageKind)r.UInt(1),
@@ -225,6 +241,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
             )
             {
                 Emptied = r.Optional(10) is { } file ? new StoredVersion(file, r.UInt(11), r.At(12)) : null,
+                Settings = r.OptionalPart(13, FileSettings.Codec),
             }
         );
     }

@@ -12,20 +12,21 @@ namespace Eos.Mount;
 /// Stores the changes of a file: as an upload if none of its old bytes stay, else as an update in place. Both can be
 /// repeated, so a server that fails costs only time.
 /// </summary>
-internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
+internal sealed class FileCommit(OpenFile file, MountParts parts, Changes changes)
 {
     private const int PieceSize = 1 << 20;
 
     /// <summary>An upload sends its holes as zeros. Larger ones are made by an update behind it.</summary>
     private const long MaxZeros = 16 << 20;
 
+    private readonly Node _node = file.Node;
     private readonly EosClient _client = changes.Writer;
     private readonly Retries _retries = new(changes.Writer);
     private bool _isCarrying;
 
     /// <summary>An empty file keeps its inode, so it is found again whatever becomes of the upload.</summary>
     private bool IsSmallAndNew =>
-        node.Stored is { Size: 0, Replicas: 0 }
+        _node.Stored is { Size: 0, Replicas: 0 }
         && !changes.AreAppends
         && changes.LengthOver(0) is > 0 and <= Fst.Capability.SmallBytes;
 
@@ -33,45 +34,61 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
     /// <returns>Whether the node is now exactly as the instance has described it.</returns>
     public async Task<bool> RunAsync()
     {
-        var path = NodeTable.PathOf(node) is null
-            ? await parts.Finder.LocateAsync(node, _client)
-            : Address.Of(node).Path;
+        var at = file.Hold.AddressFor(_client, MountProtocol.Rights.Write)
+            ?? (NodeTable.PathOf(_node) is null ? await LocateAsync() : new(Address.Of(_node).Path, null));
         var isFirst = true;
         return await _retries.RunAsync(
             async () =>
             {
                 if (isFirst && IsSmallAndNew && parts.Carriage.TakeTurn())
-                    return await CarryAsync(path);
+                    return await CarryAsync(at);
 
-                await TryAsync(path);
+                await TryAsync(at);
                 return false;
             },
             async () =>
             {
                 (isFirst, _isCarrying) = (false, false);
-                path = await parts.Finder.LocateAsync(node, _client);
+                at = await LocateAsync();
             },
             isExcused: () => _isCarrying // a data server may have refused, and the normal way finds another
         );
     }
 
+    private async Task<Address> LocateAsync()
+    {
+        var at = await file.Hold.LocateAsync(_client, MountProtocol.Rights.Write);
+        return _node.IsRemoved ? throw NodeTable.Gone() : at;
+    }
+
+    private OpenWrite UploadTo(Address at, Head head, PutOptions options) =>
+        options.ToRequest(
+            (at with { Handle = at.Handle is { } handle ? handle with { Settings = changes.Settings } : null }).On(
+                head
+            ),
+            at.Path
+        ) with
+        {
+            Excluded = _retries.Avoided,
+        };
+
     /// <summary>Of an upload that takes the place of the file as it is known here, and of no other.</summary>
     private PutOptions OptionsFor(long length) =>
         new((ulong)length)
         {
-            Replaces = new FileId(node.Stored.Id),
+            Replaces = new FileId(_node.Stored.Id),
             Continues = true,
             Query = NoOptions.Add(ModifiedOption, changes.Modified.ToString()),
         };
 
     /// <summary>Sends the bytes with the open. If its answer is lost, an update writes the same bytes again.</summary>
-    private async Task<bool> CarryAsync(string path)
+    private async Task<bool> CarryAsync(Address at)
     {
         var bytes = new byte[changes.LengthOver(0)];
         changes.Overlay(0, bytes);
         _isCarrying = true;
         var answer = await _client.AskAsync<IFinal>(
-            head => OptionsFor(bytes.Length).ToRequest(head, path) with { Excluded = _retries.Avoided, Bytes = bytes },
+            head => UploadTo(at, head, OptionsFor(bytes.Length)) with { Bytes = bytes },
             default
         );
         _isCarrying = false;
@@ -79,41 +96,42 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
         if (answer is Redirect redirect)
             await UploadAsync(redirect, 0, bytes.Length);
         else if (answer is Status stored)
-            parts.Nodes.Learn(node, stored.Entry, parts.Nodes.Tick());
+            parts.Nodes.Learn(_node, stored.Entry, parts.Nodes.Tick());
         else
-            Note(node.Stored with { Size = (ulong)bytes.Length, Replicas = 1 });
+            Note(_node.Stored with { Size = (ulong)bytes.Length, Replicas = 1 });
         return answer is Status;
     }
 
-    private async Task TryAsync(string path)
+    private async Task TryAsync(Address at)
     {
-        if (changes.Kept == 0 || node.Stored.Size == 0)
+        if (changes.Kept == 0 || _node.Stored.Size == 0)
         {
             var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
             var length = changes.LengthOver(0) - start;
             if (length - changes.Written.Bytes > MaxZeros)
-                await TryUploadAsync(path, 0, 0);
-            else if (await TryUploadAsync(path, start, length))
+                await TryUploadAsync(at, 0, 0);
+            else if (await TryUploadAsync(at, start, length))
                 return;
             changes.KeepStored();
         }
 
-        await UpdateAsync(path);
+        await UpdateAsync(at);
     }
 
     /// <returns>False: another writer has stored bytes since the file was empty, or was emptied here.</returns>
-    private async Task<bool> TryUploadAsync(string path, long start, long length)
+    private async Task<bool> TryUploadAsync(Address at, long start, long length)
     {
         // An update keeps the id of the file, so only a look after the open shows one. The open ends all earlier
         // updates and is ended by a later one, if it is stored: that of a small size is not.
-        var mayBeUpdated = changes.Kept == 0 ? changes.Emptied is not null : node.Stored.Replicas > 0;
+        var mayBeUpdated = changes.Kept == 0 ? changes.Emptied is not null : _node.Stored.Replicas > 0;
         var options = OptionsFor(length);
         if (mayBeUpdated && length <= Fst.Capability.SmallBytes)
             options = options with { Size = null };
 
-        var redirect = await _client.OpenWriteAsync(path, options, _retries.Avoided);
-        var now = mayBeUpdated ? (await Finder.LookAsync(_client, path)).Entry : null;
-        if (now is { Size: > 0 } && StoredVersion.Of(now) != changes.Emptied)
+        var redirect = await _client.OpenWriteAsync(head => UploadTo(at, head, options), default);
+        if (mayBeUpdated)
+            await LocateAsync();
+        if (mayBeUpdated && _node.Stored.Size > 0 && StoredVersion.Of(_node.Stored) != changes.Emptied)
             return false;
 
         await UploadAsync(redirect, start, length);
@@ -122,28 +140,28 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
 
     private async Task UploadAsync(Redirect redirect, long start, long length)
     {
-        parts.Nodes.Expect(node, redirect.File);
+        parts.Nodes.Expect(_node, redirect.File);
         await SendAsync(
             new Doubt(0, 0, redirect.File),
             to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
             body => _client.DataPorts.PutAsync(redirect, body, (ulong)length, null, default)
         );
-        var origin = new FileId(Node.FileInodeOf(node.Stored));
-        Note(node.Stored with { Id = redirect.File.Value, Origin = origin, Size = (ulong)length, Replicas = 1 });
+        var origin = new FileId(Node.FileInodeOf(_node.Stored));
+        Note(_node.Stored with { Id = redirect.File.Value, Origin = origin, Size = (ulong)length, Replicas = 1 });
     }
 
-    private async Task UpdateAsync(string path)
+    private async Task UpdateAsync(Address at)
     {
         // after this open, no earlier try can be committed any more
         var redirect = await _client.AskAsync<Redirect>(
-            head => new OpenUpdate(head, path) { Modified = changes.Modified, IsAppend = changes.AreAppends },
+            head => new OpenUpdate(at.On(head), at.Path) { Modified = changes.Modified, IsAppend = changes.AreAppends },
             default
         );
-        if (redirect.File.Value != node.Stored.Id)
+        if (redirect.File.Value != _node.Stored.Id)
             throw NodeTable.Gone();
-        if (changes is { AreAppends: true, Doubt: { } doubt } && await WasStoredAsync(doubt, path, redirect))
+        if (changes is { AreAppends: true, Doubt: { } doubt } && WasStored(doubt, redirect, at.Handle is not null))
         {
-            Note(node.Stored with { Size = redirect.Size });
+            Note(_node.Stored with { Size = redirect.Size });
             return;
         }
 
@@ -151,7 +169,7 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
         var length = changes.AreAppends ? changes.Written.End + shift : changes.LengthOver(redirect.Size);
         var attempt = new Doubt((long)redirect.Size, AppendMarks.Of(redirect.Open), default);
         await SendAsync(attempt, WriteAsync, body => _client.DataPorts.PatchAsync(redirect, body, default));
-        Note(node.Stored with { Size = (ulong)length });
+        Note(_node.Stored with { Size = (ulong)length });
 
         async Task WriteAsync(Stream to)
         {
@@ -167,31 +185,14 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
     }
 
     /// <summary>Appends must be made once: looks whether those whose answer was lost are in the file.</summary>
-    private async Task<bool> WasStoredAsync(Doubt doubt, string path, Redirect now)
-    {
-        if (doubt.Upload != default)
-            return doubt.Upload == now.File;
-        return AppendMarks.Tell(now.Appends, (ulong)doubt.Offset, doubt.Mark)
-            ?? await HasAppendsAtAsync(doubt.Offset, path, now.Size);
-    }
-
-    private async Task<bool> HasAppendsAtAsync(long offset, string path, ulong size)
-    {
-        var (start, end) = changes.Written.All[0];
-        if (offset + end - start > (long)size)
-            return false;
-
-        var areThere = true;
-        await CopyAsync(start, end, async (at, piece) =>
-        {
-            var first = offset + at - start;
-            var stored = new MemoryStream();
-            if (areThere)
-                await _client.GetAsync(path, stored, new ByteRange(first, first + piece.Length - 1));
-            areThere = piece.Span.SequenceEqual(stored.GetBuffer().AsSpan(0, (int)stored.Length));
-        });
-        return areThere;
-    }
+    private bool WasStored(Doubt doubt, Redirect now, bool hasTicket) =>
+        doubt.Upload != default
+            ? doubt.Upload == now.File
+            : AppendMarks.Tell(now.Appends, (ulong)doubt.Offset, doubt.Mark, hasTicket ? parts.Mount : null)
+                ?? throw new EosException(
+                    Errno.InputOutput,
+                    "too many appends have followed to tell whether this one is stored"
+                );
 
     private async Task SendAsync(Doubt attempt, Func<Stream, Task> write, Func<Stream, Task> send)
     {
@@ -256,6 +257,6 @@ internal sealed class FileCommit(Node node, MountParts parts, Changes changes)
     private void Note(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
-        parts.Nodes.Learn(node, stored with { Attributes = attributes, SetIds = 0 }, parts.Nodes.Tick());
+        parts.Nodes.Learn(_node, stored with { Attributes = attributes, SetIds = 0 }, parts.Nodes.Tick());
     }
 }

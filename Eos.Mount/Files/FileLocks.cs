@@ -192,6 +192,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     {
         using var turn = await file.Turns.TakeAsync();
         await file.CommitAsync();
+        await file.Hold.ReturnAsync();
     }
 
     private async Task RefreshAsync(EosClient client)

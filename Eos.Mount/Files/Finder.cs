@@ -30,6 +30,13 @@ internal sealed class Finder(NodeTable nodes, Leases leases)
         }
     }
 
+    /// <summary>Changes the attributes of a node, wherever it is by now.</summary>
+    public Task ChangeAsync(Node node, EosClient client, Func<Head, string, IRequest> change) =>
+        leases.ChangingAsync(
+            node,
+            AtAsync(node, client, at => client.AskAsync<Done>(head => change(at.On(head), at.Path), default))
+        );
+
     /// <summary>Learns how the node is now, by its name alone. False: the name is another's, or nobody's.</summary>
     public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)
     {

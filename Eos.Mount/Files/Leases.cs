@@ -41,6 +41,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>The tick at which this mount has last changed anything.</summary>
     public long ChangedAt { get; private set; }
 
+    /// <inheritdoc cref="Renewed.HasOpenState"/>
+    public bool HasOpenState { get; set; }
+
     /// <summary>When a lease was last of use, or would have been.</summary>
     public Instant WantedAt { get; private set; } = clock.Now;
 

@@ -54,7 +54,7 @@ internal sealed record MountParts(
 
     public Carriage Carriage { get; } = new();
 
-    public Unanswered Unanswered { get; } = new(Journal, Channel);
+    public Unanswered Unanswered { get; } = new(Journal, Channel, Mount);
 
     /// <summary>What has changed so far outlives this worker.</summary>
     public void Save()

@@ -90,7 +90,7 @@ internal sealed class Node(ulong id, Entry stored)
         var (size, links) = entry.Kind switch
         {
             EntryKind.Directory => (4096ul, 2 + entry.OtherLinks),
-            EntryKind.Link => ((ulong)System.Text.Encoding.UTF8.GetByteCount(entry.Target), 1ul),
+            EntryKind.Link => ((ulong)NameBytes.ToBytes(entry.Target).Length, 1ul),
             _ => (entry.Size, 1 + entry.OtherLinks),
         };
         var accessed = entry.Accessed == Instant.Epoch ? times.Born : entry.Accessed;

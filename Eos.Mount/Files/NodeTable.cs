@@ -186,6 +186,13 @@ internal sealed class NodeTable
 
     public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";
 
+    /// <summary>Another client has removed or replaced the file.</summary>
+    public void MarkRemoved(Node node)
+    {
+        DropNames(node);
+        (node.Place, node.IsRemoved) = (null, true);
+    }
+
     /// <summary>The node was found elsewhere than its names say.</summary>
     public void Put(Node node, string place)
     {

@@ -1,4 +1,6 @@
+using Eos.Api;
 using Eos.Client;
+using Eos.Gateway;
 using Eos.Kernel;
 using Eos.Wire;
 
@@ -29,6 +31,8 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public Turns Turns { get; } = new();
 
     public FileLocks Locks => field ??= new FileLocks(this, parts);
+
+    public FileHold Hold => field ??= new FileHold(this, parts);
 
     /// <summary>Descriptors, and requests that use it without one.</summary>
     public int Users { get; set; }
@@ -66,6 +70,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
                 parts.Journal.Remove(Table.Remains, id);
         }
 
+        FileHold.Inherit(parts, open);
         parts.Save();
         parts.Spools.FreeInherited();
     }
@@ -96,12 +101,21 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         RepeatAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
 
     /// <summary>Comes before <see cref="Write"/>.</summary>
-    public async Task AdmitAsync(EosClient writer)
+    /// <param name="offset">Null: the end of the file.</param>
+    /// <exception cref="EosException">EDQUOT: the file may not grow that far.</exception>
+    public async Task AdmitAsync(EosClient writer, long? offset, long count)
     {
         // more appends would make those that may be in the file already look different
         var areDoubted = Changes is { AreAppends: true, Doubt: not null };
         if (areDoubted || (Changes is not null && Changes.Writer != writer)) // each stores by his own rights
             await CommitAsync();
+
+        await Hold.DelegateAsync(writer, again: ExceedsQuota());
+        if (ExceedsQuota())
+            throw new EosException(Errno.QuotaExceeded, $"the quota leaves the file {Hold.MaxSize} bytes");
+
+        bool ExceedsQuota() =>
+            !node.IsRemoved && (offset ?? End) + count is var end && end > Length && (ulong)end > Hold.MaxSize;
     }
 
     public void Write(EosClient writer, long offset, ReadOnlySpan<byte> bytes, bool isAppend) =>
@@ -115,12 +129,17 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     /// <param name="mayWait">A descriptor is open, whose `close` commits.</param>
     public async Task TruncateAsync(EosClient writer, long length, bool mayWait)
     {
+        await AdmitAsync(writer, length, 0);
         var hadChanges = Changes is not null;
         var changes = ChangesOf(writer);
         changes.Truncate(length, StoredVersion.Of(node.Stored), mayWait);
-        if (mayWait && changes.Kept is (null or 0))
-            return;
+        if (!mayWait || changes.Kept > 0 || (length > 0 && Hold.WritesThrough))
+            await CommitLastAsync(hadChanges);
+    }
 
+    /// <summary>Commits a change before its call returns. If it is the only one, a failure undoes it.</summary>
+    public async Task CommitLastAsync(bool hadChanges)
+    {
         try
         {
             await CommitAsync();
@@ -146,9 +165,19 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         }
 
         await Locks.ConfirmAsync();
-        var commit = new FileCommit(node, parts, changes).RunAsync();
-        await parts.Leases.ChangingAsync(node, commit);
-        if (await commit)
+        var commit = new FileCommit(this, parts, changes).RunAsync();
+        try
+        {
+            await parts.Leases.ChangingAsync(node, commit);
+        }
+        catch (EosException) when (node.IsRemoved)
+        {
+            return; // as on a local disk, its programs go on with a file that has no name
+        }
+
+        Hold.NoteCommit();
+        var isExact = await commit;
+        if (isExact)
         {
             parts.Leases.NoteOwn(node, changes.Writer);
             node.Cached = node.Stored; // all its bytes have come through the kernel
@@ -156,6 +185,8 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
 
         DropChanges();
         parts.Channel.ExpireAttributes(node.Id);
+        if (changes.Settings is { } settings)
+            await CompleteAsync(changes.Writer, settings, isExact);
     }
 
     /// <summary>Copies the stored bytes here, so that programs can go on when the last name is removed.</summary>
@@ -208,8 +239,23 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
                 await attempt(retries);
                 return true;
             },
-            () => parts.Finder.LocateAsync(node, client)
+            () => Hold.LocateAsync(client, MountProtocol.Rights.Read)
         );
+    }
+
+    /// <summary>Sends the deferred settings that the commit has not taken along.</summary>
+    private async Task CompleteAsync(EosClient writer, FileSettings settings, bool isKnown)
+    {
+        if (!isKnown)
+            await parts.Finder.LocateAsync(node, writer);
+        if (settings.Mode is { } mode && mode != node.Stored.Attributes.Mode)
+            await parts.Finder.ChangeAsync(node, writer, (head, path) =>
+                new GatewayProtocol.ChangeMode(head, path, mode)
+            );
+        if (settings.Accessed is { } accessed && accessed != node.Stored.Accessed)
+            await parts.Finder.ChangeAsync(node, writer, (head, path) =>
+                new MountProtocol.ChangeTimes(head, path, accessed, null)
+            );
     }
 
     private Changes ChangesOf(EosClient writer)

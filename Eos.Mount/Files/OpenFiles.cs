@@ -1,6 +1,7 @@
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Wire;
+using static Eos.Api.MountProtocol;
 
 namespace Eos.Mount;
 
@@ -9,11 +10,16 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
 {
     public EosClient Client => Reader.Client;
 
+    /// <summary>None: a request uses the file without a descriptor.</summary>
+    public Rights Rights => (File.Readers.Contains(Reader) ? Rights.Read : default) | (Writes ? Rights.Write : default);
+
     /// <summary>The journal has it.</summary>
     public bool IsNoted { get; set; }
 }
 
-/// <summary>The open files of a mount. It commits those that wait long or fill the spool, and renews locks.</summary>
+/// <summary>
+/// The open files of a mount. It commits those that wait long or fill the spool, and renews locks and holds.
+/// </summary>
 internal sealed class OpenFiles(MountParts parts)
 {
     /// <summary>With more bytes in the spool, writers wait for commits.</summary>
@@ -70,6 +76,8 @@ internal sealed class OpenFiles(MountParts parts)
 
         var open = _files.ToDictionary(file => file.Node.Id);
         OpenFile.Inherit(parts, open);
+        foreach (var writer in _handles.Values.Where(handle => handle.Writes))
+            writer.File.Hold.Reclaim(writer.Client);
         return [.. FileLocks.Inherit(parts, open).Select(file => LoggedAsync(file, file.Locks.ReclaimAsync))];
     }
 
@@ -100,6 +108,8 @@ internal sealed class OpenFiles(MountParts parts)
         handle.Reader.Dispose();
         if (handle.Writes || file.Users == 1)
             await LoggedAsync(file, file.CommitAsync);
+        if (file.Users == 1)
+            await LoggedAsync(file, file.Hold.CloseAsync);
         if (handle.IsNoted)
             parts.Journal.Remove(Table.Handles, handle.Id);
         if (--file.Users > 0)
@@ -147,6 +157,14 @@ internal sealed class OpenFiles(MountParts parts)
             await file.CommitAsync();
     }
 
+    /// <summary>Called in the file's turn when the spool's disk is full.</summary>
+    public async Task EmptySpoolAsync(OpenFile file)
+    {
+        await file.CommitAsync();
+        foreach (var other in _files.ToList().Where(one => one is { Turns.IsFree: true, Changes: not null }))
+            await CommitAsync(other);
+    }
+
     /// <summary>What is due without a request.</summary>
     public IEnumerable<Task> Tend() =>
         [
@@ -155,6 +173,15 @@ internal sealed class OpenFiles(MountParts parts)
                 .ToList()
                 .Select(file => LoggedAsync(file, file.Locks.ConfirmAsync)),
             .. _files.Where(IsOverdue).ToList().Select(CommitAsync),
+            .. _files
+                .Where(file => file.Hold.NeedsCheck)
+                .ToList()
+                .Select(file => LoggedAsync(file, file.Hold.CheckAsync)),
+            .. _handles
+                .Values.Where(handle => handle is { IsNoted: true, File.Hold.NeedsRenewal: true })
+                .GroupBy(handle => handle.File)
+                .ToList()
+                .Select(RenewAsync),
         ];
 
     /// <summary>The mount ends: what programs have written is stored, and their locks end.</summary>
@@ -179,6 +206,15 @@ internal sealed class OpenFiles(MountParts parts)
         if (reads)
             file.Readers.Add(handle.Reader);
         return _handles[id] = handle;
+    }
+
+    private Task RenewAsync(IGrouping<OpenFile, Handle> handles)
+    {
+        var users = handles.GroupBy(
+            handle => handle.Client,
+            (client, own) => (client, own.Aggregate(Rights.None, (all, one) => all | one.Rights))
+        );
+        return LoggedAsync(handles.Key, () => handles.Key.Hold.RenewAsync([.. users]));
     }
 
     private async Task CommitAsync(OpenFile file)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -33,7 +34,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     {
         try
         {
-            var redirect = await OpenAsync(client.Suspects.Now);
+            var redirect = await OpenAsync(client.Suspects.Now, new Address(Address.Of(node).Path, null));
             if (redirect.Entry is not { } entry || Node.InodeOf(entry) != Node.InodeOf(node.Stored))
                 return null;
 
@@ -83,14 +84,11 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 
     public void Dispose() => EndDownload();
 
-    private Task<Redirect> OpenAsync(ImmutableArray<FsId> avoided)
-    {
-        var path = Address.Of(node).Path;
-        return client.AskAsync<Redirect>(
-            head => new OpenRead(head, path) { Excluded = avoided, TakesBytes = true },
+    private Task<Redirect> OpenAsync(ImmutableArray<FsId> avoided, Address at) =>
+        client.AskAsync<Redirect>(
+            head => new OpenRead(at.On(head), at.Path) { Excluded = avoided, TakesBytes = true },
             default
         );
-    }
 
     /// <summary>Begins a download, unless all bytes have come with the open.</summary>
     private async Task RequestAsync(long start, long end, Retries retries)
@@ -98,7 +96,11 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         var version = node.Stored;
         var known = Node.IsSameVersion(_version, version) ? _redirect : null;
         _redirect = null;
-        var redirect = known ?? await OpenAsync(retries.Avoided);
+        var redirect = known
+            ?? await OpenAsync(
+                retries.Avoided,
+                node.Open?.Hold.AddressFor(client, MountProtocol.Rights.Read) ?? new(Address.Of(node).Path, null)
+            );
         if (redirect.File.Value != version.Id || redirect.Size < version.Size)
             throw NodeTable.Gone();
         if (!redirect.Bytes.IsEmpty)

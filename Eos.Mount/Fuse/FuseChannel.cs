@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using System.Text;
 using Eos.Kernel;
 using Microsoft.Win32.SafeHandles;
 
@@ -105,7 +104,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
         {
             foreach (var (parent, name) in names)
             {
-                var bytes = Encoding.UTF8.GetBytes(name);
+                var bytes = NameBytes.ToBytes(name);
                 Send(
                     0,
                     InvalidateEntry,

@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Text;
-using System.Text.Unicode;
 using Eos.Client;
 using Eos.Kernel;
 
@@ -93,14 +91,7 @@ internal sealed class FuseRequest : IDisposable
     /// <summary>Valid until the request is disposed.</summary>
     public ReadOnlyMemory<byte> Take(int count) => _bytes.AsMemory(0, _length).Slice(Skip(count)._at - count, count);
 
-    /// <exception cref="EosException">EINVAL: it is not UTF-8.</exception>
-    public string Name()
-    {
-        var name = Take(_bytes.AsSpan(_at.._length).IndexOf((byte)0) + 1).Span[..^1];
-        return Utf8.IsValid(name)
-            ? Encoding.UTF8.GetString(name)
-            : throw new EosException(Errno.Invalid, "a name is not UTF-8");
-    }
+    public string Name() => NameBytes.ToText(Take(_bytes.AsSpan(_at.._length).IndexOf((byte)0) + 1).Span[..^1]);
 
     /// <returns>False: the kernel has not taken the answer, and knows nothing of what is in it.</returns>
     public bool Answer(ReadOnlySpan<byte> body = default) => Send(0, body);

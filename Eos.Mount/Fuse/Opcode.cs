@@ -35,6 +35,7 @@ internal enum Opcode : uint
     Create = 35,
     Interrupt = 36,
     ForgetMany = 42,
+    Allocate = 43,
     ReadDirectory = 44,
     RenameWithFlags = 45,
 }

@@ -34,7 +34,7 @@ internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache
 /// <param name="own">The client of the user who has mounted.</param>
 /// <param name="isTrusted">The instance lets that user act as others.</param>
 /// <param name="logins">Null: what processes have to log in with is not looked at.</param>
-internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, OwnLogins? logins)
+internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, OwnLogins? logins, ulong mount)
 {
     private readonly (uint Uid, uint Gid) _mounter = (Libc.Uid, Libc.Gid);
     private readonly Dictionary<(uint Uid, uint Gid), EosClient> _roles = [];
@@ -49,6 +49,7 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
     public EosClient ClientOf(Login login)
     {
         var client = Choose(login);
+        client.Operations.Mount = mount;
         _loginsOfClients.TryAdd(client, login);
         return client;
     }

@@ -19,6 +19,7 @@ internal enum Table : ushort
     Ranges = 8,
     Remains = 9,
     Locks = 10,
+    Tickets = 11,
 }
 
 /// <summary>

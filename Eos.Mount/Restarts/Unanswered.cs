@@ -10,7 +10,7 @@ namespace Eos.Mount;
 /// The requests that a worker has read and not answered. The kernel sends them again to the next worker, and each must
 /// have its effect once.
 /// </summary>
-internal sealed class Unanswered(Journal journal, FuseChannel channel)
+internal sealed class Unanswered(Journal journal, FuseChannel channel, ulong mount)
 {
     /// <summary>After so many requests the journal hears how far their numbers have come.</summary>
     private const int RequestsPerNote = 256;
@@ -38,7 +38,7 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
     private readonly Dictionary<ulong, FuseRequest> _running = [];
     private readonly Dictionary<ulong, OpId> _inherited = journal.Inherited(Table.Operations, KernelShapes.Op);
     private readonly Dictionary<FuseRequest, OpSequence.Lane> _lanes = [];
-    private readonly OpSequence _operations = new();
+    private readonly OpSequence _operations = new() { Mount = mount };
     private long _taken;
 
     public IReadOnlyCollection<FuseRequest> Running => _running.Values;
@@ -64,8 +64,12 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel)
             journal.Remove(Table.Operations, request.FirstNumber);
     }
 
-    /// <summary>Whether the last worker has sent the change of this request to the instance.</summary>
+    /// <summary>Whether the last worker has sent the change of this request to the instance, or applied it.</summary>
     public bool WasSent(FuseRequest request) => _inherited.ContainsKey(request.FirstNumber);
+
+    /// <summary>The change of a request is in the journal, but its answer comes later.</summary>
+    public void NoteApplied(FuseRequest request) =>
+        journal.Put(Table.Operations, request.FirstNumber, KernelShapes.Op, _inherited[request.FirstNumber] = default);
 
     /// <summary>Asks for a change under the operation id of any earlier try, so that it is made once.</summary>
     public async Task<IFinal> AskOnceAsync(FuseRequest request, Func<Head, IRequest> change)

@@ -110,7 +110,8 @@ def open_files():
     os.unlink(f"{B}/f")
     assert os.read(reader, 99) == b"another"
     os.write(writer, b"late")
-    fails(errno.ESTALE, os.close, writer)
+    os.close(writer)
+    assert sorted(os.listdir(B)) == ["d"]
 
     spared = os.open(f"{A}/h", os.O_WRONLY | os.O_CREAT)
     os.rename(f"{B}/h", f"{B}/d/h")

@@ -98,7 +98,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
     /// <summary>The LRU service queues nothing: its walk converts files as it finds them.</summary>
     private async Task<IEnumerable<StoredJob>> ReadLruConversionsAsync() =>
         from status in await ServiceRows.ReadServicesAsync(Context) ?? []
-        where status.Name == LruService.ServiceName
+        where status.Name == RunnerProtocol.Lru
         from note in status.Jobs
         where Conversion.IsTextFor(new FileId(note.File), note.Text)
         select new StoredJob(new FileId(note.File), "", note.Text, default, default);

@@ -13,6 +13,7 @@ public static class ClientMessages
         .. GatewayWire.Manifests,
         .. GatewayEntryWire.Manifests,
         .. HandleProtocol.Manifests,
+        .. HoldProtocol.Manifests,
         .. KeyWire.Manifests,
         .. LeaseProtocol.Manifests,
         .. MountProtocol.Manifests,

@@ -18,6 +18,9 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MakeLink(Head Head, string Path, string Target, bool Replace) : IRequest
     {
+        /// <summary>The target is stored as it is, even if it looks like a number.</summary>
+        internal bool IsLiteral { get; init; }
+
         string IRequest.Command => "Symlink";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", Path), ("target", Target)];
@@ -39,6 +42,11 @@ public static partial class GatewayProtocol
 
         /// <summary>The new file is answered as <see cref="Status"/>; EEXIST if another has its name by then.</summary>
         internal bool WantsStatus { get; init; }
+
+        /// <summary>
+        /// A mount opens the new file with these rights, and is answered <see cref="HoldProtocol.FileHeld"/> instead.
+        /// </summary>
+        internal MountProtocol.Rights Opens { get; init; }
 
         string IRequest.Command => "Touch";
     }
@@ -76,8 +84,9 @@ public static class GatewayEntryWire
                     w.Text(2, m.Path);
                     w.Text(3, m.Target);
                     w.Flag(4, m.Replace);
+                    w.Flag(5, m.IsLiteral);
                 },
-                r => new MakeLink(GatewayWire.HeadOf(r), r.Text(2), r.Text(3), r.Flag(4))
+                r => new MakeLink(GatewayWire.HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { IsLiteral = r.Flag(5) }
             ),
             GatewayWire.Request<TouchFile>(
                 "gw.touch",
@@ -91,6 +100,7 @@ public static class GatewayEntryWire
                     w.UInt(32, m.Special.Device);
                     w.UInt(40, m.SetIds);
                     w.Flag(41, m.WantsStatus);
+                    w.UInt(42, (ulong)m.Opens);
                 },
                 r => new TouchFile(GatewayWire.HeadOf(r), r.Text(2), r.Flag(3), r.Flag(4))
                 {
@@ -98,6 +108,7 @@ public static class GatewayEntryWire
                     Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
                     SetIds = r.UInt32(40),
                     WantsStatus = r.Flag(41),
+                    Opens = (MountProtocol.Rights)r.UInt(42),
                 }
             ),
             GatewayWire.Request<RenameWithLink>(

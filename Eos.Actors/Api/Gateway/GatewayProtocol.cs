@@ -85,6 +85,9 @@ public static partial class GatewayProtocol
     {
         /// <summary>What the client means by paths of the request, or by the directories of their last names.</summary>
         internal ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
+
+        /// <summary>The open file that the request is about; null: it is about a path.</summary>
+        internal Api.OpenHandle? Open { get; init; }
     }
 
     /// <summary>Represents a request from a client to a gateway.</summary>

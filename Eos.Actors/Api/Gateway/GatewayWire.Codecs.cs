@@ -50,10 +50,12 @@ public static partial class GatewayWire
             w.UInt(2, v.AnsweredBelow);
             w.Part(3, ClaimCodec, v.Claim);
             w.Parts(4, Anchor.Codec, v.Anchors);
+            w.Part(5, OpenHandle.Codec, v.Open);
         },
         r => new Head(r.Part(1, KernelShapes.Op), r.UInt(2), r.Part(3, ClaimCodec))
         {
             Anchors = r.Parts(4, Anchor.Codec),
+            Open = r.OptionalPart(5, OpenHandle.Codec),
         }
     );
 

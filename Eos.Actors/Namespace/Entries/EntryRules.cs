@@ -202,6 +202,7 @@ public static class EntryRules
         {
             Attributes = file.Attributes.SetItems(c.Attributes),
             Special = c.Special,
+            Opened = c.Delegates ? OpenStateRules.OfNew(c.Call.Op, facts.Now) : null,
             SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),
         };
         return KeyHistory.Keep(

@@ -20,13 +20,18 @@ public static class OpenRules
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
-        c = c with { Plan = RewriteRules.Adapt(c.Plan, entry) };
+        c = c with
+        {
+            Plan = RewriteRules.CheckSettings(s.Self!, c.Call.Caller, RewriteRules.Adapt(c.Plan, entry), entry),
+        };
         if (ValidateOpening(s, c, entry) is { } refusal)
             return c.Refuse(refusal);
         if (entry is FileEntry { File.IsLink: true } link)
             return Decision.Answer(LinkMet.Of(c, link.File));
         if (ValidateWriting(s, c, entry as FileEntry, facts) is { } error)
             return c.Refuse(error);
+        if (OpenStateRules.AwaitDelegation(s, c, entry as FileEntry, facts) is { } wait)
+            return wait;
 
         var open = new OpenRecord(
             new OpenId(c.Call.Op),
@@ -174,7 +179,14 @@ public static class OpenRules
 
         if (open.Plan.Versions is { } plan)
         {
-            var leaves = HandoverRules.ToVersions(s, replaced, plan, c.Op, c.File, facts);
+            var leaves = HandoverRules.ToVersions(
+                s,
+                RewriteRules.AsVersion(replaced, open, facts),
+                plan,
+                c.Op,
+                c.File,
+                facts
+            );
             decision = Decision.Accept(committed with { Leaves = leaves }, answer, HandoverRules.Order(s, leaves)) with
             {
                 Until = leaves.Number,

@@ -1,4 +1,6 @@
 using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -24,6 +26,37 @@ internal static class RewriteRules
             _ => plan,
         };
 
+    /// <summary>Whether a mount may leave a change of mode and access time to the commit of a new file.</summary>
+    public static bool TakesSettings(DirectoryRecord directory, Caller caller, FileRecord file) =>
+        file is { Content.Size: 0, Attributes.IsEmpty: true }
+        && OwnershipRules.MayChangeMode(caller, directory, file) is null
+        && !AttributeRules.Effective(caller, directory).ContainsKey(OwnershipRules.MaskKey);
+
+    /// <summary>Drops settings that are not allowed. The mount then sends them by themselves.</summary>
+    public static OpenPlan CheckSettings(
+        DirectoryRecord directory,
+        Caller caller,
+        OpenPlan plan,
+        DirectoryEntry? entry
+    ) =>
+        plan.Settings is null || (entry is FileEntry { File: var file } && TakesSettings(directory, caller, file))
+            ? plan
+            : plan with
+            {
+                Settings = null,
+            };
+
+    /// <summary>
+    /// A file that is continued passes its inode on. As a version, it gets the unused one of the upload.
+    /// </summary>
+    public static FileEntry AsVersion(FileEntry old, OpenRecord open, Facts facts) =>
+        open.Plan.Continues && facts.Format >= Levels.OfOpenState
+            ? old with
+            {
+                File = old.File with { Origin = open.File },
+            }
+            : old;
+
     /// <summary>Who has made an empty file needs no further right to write its first bytes.</summary>
     public static bool FillsOwn(DirectoryRecord directory, OpenFile c, DirectoryEntry entry) =>
         c.Plan.Continues
@@ -46,6 +79,7 @@ internal static class RewriteRules
             Mode = old.Mode,
             SetIds = uploaded.Content.Size == 0 && old.Content.Size == 0 ? old.SetIds : 0,
             Accessed = old.Accessed,
+            Opened = old.Opened is { } state && !isOldKept ? state with { Successor = default } : null,
             Origin = isOldKept ? default : new Kernel.FileId(old.Inode),
             Attributes = uploaded.Attributes.SetItems(
                 old.Attributes.Where(attribute => attribute.Key is EntryAcl.SysKey or EntryAcl.UserKey)

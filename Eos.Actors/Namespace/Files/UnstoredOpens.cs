@@ -64,7 +64,11 @@ internal sealed class UnstoredOpens(long recoveredAt)
                     _known.Add(opened.Open.Id);
                 _waiting.AddRange(events);
                 return [];
-            case (IQuery, _) when events.Count == 0:
+            case (OpenStateProtocol.Hold { Kind: not HoldKind.Renew }, _)
+                when OpenStateRules.AreSoft(decision.Events) && _waiting.Count < MaxWaiting:
+                _waiting.AddRange(events);
+                return [];
+            case (IQuery or OpenStateProtocol.Hold, _) when events.Count == 0:
                 return events;
             case (FstProtocol.CommitFile commit, _) when decision.Events is [OpenStored, ..]:
                 _known.Add(commit.Open);

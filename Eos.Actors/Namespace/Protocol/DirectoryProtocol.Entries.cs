@@ -67,6 +67,9 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="Api.SetIds"/>
         internal uint SetIds { get; init; }
 
+        /// <summary>The caller's mount gets a delegation for a new file.</summary>
+        internal bool Delegates { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.TouchFile(directory, this, facts);
@@ -194,6 +197,7 @@ public static class EntryWire
                     w.UInt(40, m.SetIds);
                     w.Flag(41, m.MustExist);
                     w.Part(42, BucketRules.Codec, m.Bucket);
+                    w.Flag(43, m.Delegates);
                 },
                 r => new TouchFile(
                     To(r),
@@ -210,6 +214,7 @@ public static class EntryWire
                     SetIds = r.UInt32(40),
                     MustExist = r.Flag(41),
                     Bucket = r.OptionalPart(42, BucketRules.Codec),
+                    Delegates = r.Flag(43),
                 }
             ),
             Command<TagPlace>(

@@ -82,6 +82,9 @@ public static partial class DirectoryProtocol
         /// <summary>The attributes for the content type and encoding of an HTTP upload; null: it has none.</summary>
         internal ImmutableSortedDictionary<string, string>? Headers { get; init; }
 
+        /// <inheritdoc cref="OpenHandle.Settings"/>
+        internal FileSettings? Settings { get; init; }
+
         /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

@@ -75,7 +75,7 @@ public static class DeletionRules
                 return JudgeUpdate(s, replica);
             var file = replica.File;
             // a file on its way is nowhere else yet
-            if (owned.Contains(file) || leaving.Contains(file))
+            if (owned.Contains(file) || leaving.Contains(file) || s.Kept.ContainsKey(file))
                 return FstProtocol.Ownership.Keep;
             if (unlinked.Contains(file))
                 return FstProtocol.Ownership.Drop;

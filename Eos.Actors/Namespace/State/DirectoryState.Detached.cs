@@ -13,6 +13,10 @@ public sealed partial record DirectoryState
     /// </summary>
     public EntryPages Detached { get; init; } = EntryPages.Empty;
 
+    /// <summary>Those that mounts had open, and until when their replicas stay.</summary>
+    internal ImmutableSortedDictionary<FileId, Instant> Kept { get; init; } =
+        ImmutableSortedDictionary<FileId, Instant>.Empty;
+
     /// <summary>About what it takes in memory.</summary>
     public long Bytes => Entries.Bytes + (Detached.Count == 0 ? 0 : Detached.Bytes) + (Self?.Bytes ?? 0);
 
@@ -49,9 +53,17 @@ public sealed partial record DirectoryState
         var next = WithUnlinked(file.Id, file.Content.Locations);
         if (!next.IsUnlinked(file.Id))
             return next;
-        var detached = new DetachedEntry(DetachedKey(file.Id), file.WithLocations([]), lastName);
-        return next with { Detached = Detached.Set(detached) };
+        return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), file.WithLocations([]), lastName));
     }
+
+    internal DirectoryState WithDetachedEntry(DetachedEntry entry) =>
+        this with
+        {
+            Detached = Detached.Set(entry),
+            Kept = entry.File.Opened is { } state
+                ? Kept.SetItem(entry.File.Id, state.OpenUntil)
+                : Kept.Remove(entry.File.Id),
+        };
 
     /// <summary>The filesystem has deleted these files, or nobody waits for it. Records that nobody needs go.</summary>
     internal DirectoryState WithDeletionsForgotten(FsId fs, ImmutableArray<FileId> files)
@@ -60,13 +72,12 @@ public sealed partial record DirectoryState
             return this;
         var left = waiting.Except(files);
         var next = this with { Unlinked = left.IsEmpty ? Unlinked.Remove(fs) : Unlinked.SetItem(fs, left) };
-        var detached = Detached;
-        foreach (var file in files)
+        var gone = files.RemoveAll(next.IsUnlinked);
+        return next with
         {
-            if (!next.IsUnlinked(file))
-                detached = detached.Remove(DetachedKey(file));
-        }
-        return next with { Detached = detached };
+            Detached = gone.Aggregate(Detached, (pages, file) => pages.Remove(DetachedKey(file))),
+            Kept = Kept.RemoveRange(gone),
+        };
     }
 
     internal DirectoryState WithDetachedDropped(FileId file) => WithoutDeletionsOf(file, UnlinkedOf(file));

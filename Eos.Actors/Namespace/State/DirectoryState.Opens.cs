@@ -102,7 +102,8 @@ public sealed partial record DirectoryState
             file = file with { Attributes = file.Attributes.SetItems(headers) };
         file = PosixCreation.Committed(Self!, old, file, open.Plan.Headers?.ContainsKey(PosixRules.Key) == true);
         if (open.Plan.Continues && old is not null)
-            file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is not null);
+            file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is { } kept && kept.File.Origin != open.File);
+        file = open.Plan.Settings?.ApplyTo(file) ?? file;
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
         return cleared
@@ -112,7 +113,12 @@ public sealed partial record DirectoryState
     }
 
     private static FileRecord Marked(FileRecord file, OpenRecord open) =>
-        open.Plan.IsAppend ? file with { Appends = AppendMarks.Add(file.Appends, file.Content.Size, open.Id) } : file;
+        open.Plan.IsAppend
+            ? file with
+            {
+                Appends = AppendMarks.Add(file.Appends, file.Content.Size, open.Id, byMount: open.Plan.IsHeldOpen),
+            }
+            : file;
 
     private static FileRecord Updated(FileRecord file, FileCommitted x, ImmutableArray<FsId> left) =>
         file with

@@ -252,6 +252,7 @@ public static class DirectoryStore
         w.Part(35, QuotaStore.Book, s.Quota);
         w.UInts(51, s.ReplacedPages);
         w.Parts(70, PosixProtocol.LockedCodec, s.Locked);
+        w.Parts(71, OpenStateProtocol.KeptCodec, s.Kept);
     }
 
     private static DirectoryState ReadState(FieldReader r)
@@ -278,6 +279,7 @@ public static class DirectoryStore
             Totals = TotalsStore.Read(r),
             Quota = r.Part(35, QuotaStore.Book),
             ReplacedPages = r.UInts(51),
+            Kept = r.Parts(71, OpenStateProtocol.KeptCodec).ToImmutableSortedDictionary(),
             Locked = DirectoryState.Unborn.Locked.AddRange(r.Parts(70, PosixProtocol.LockedCodec)),
         };
         return DetachedWire.ReadState(MoveWire.ReadState(HandoverWire.ReadState(state, r), r), r);

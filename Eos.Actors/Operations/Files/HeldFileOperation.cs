@@ -63,6 +63,9 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 /// <param name="Head">The filesystem that is to take the bytes; null: any.</param>
 internal sealed record HeldFile(VirtualIdentity Holder, EosPath Path, DirectoryProtocol.Found Found, FsId? Head)
 {
+    /// <summary>The path for logs and errors.</summary>
+    public EosPath Named { get; init; } = Path;
+
     /// <summary>It is only to be read.</summary>
     public bool IsLook { get; init; }
 

@@ -26,6 +26,9 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
             Facts.Settings.NodePatience,
             onlyHere: true
         );
-        return new Renewed(Op, replies is [KeeperProtocol.Granted granted] ? granted.Terms : Terms.None);
+        return new Renewed(Op, replies is [KeeperProtocol.Granted granted] ? granted.Terms : Terms.None)
+        {
+            HasOpenState = Facts.Format >= Levels.OfOpenState,
+        };
     }
 }

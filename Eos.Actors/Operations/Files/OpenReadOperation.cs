@@ -29,7 +29,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.Path, held.Path, held.Found, RequestOptions.None);
+            return await OpenAsync(held.Named, held.Path, held.Found, RequestOptions.None);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -61,6 +61,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         if (LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now) is { } locked)
             return Refuse(locked, path);
 
+        if (file.Name.Length > 0 && FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
+            return recalled;
         if (file.File.IsOffline())
             return await StageAsync(real);
 

@@ -30,7 +30,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.Path, held.Path, held.Found);
+            return await OpenAsync(held.Named, held.Path, held.Found);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -49,8 +49,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     {
         if (found.Entry is ChildEntry or FileEntry { File.IsLink: true })
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
-        if (found.Entry is not FileEntry { File: var file })
+        if (found.Entry is not FileEntry { File: var file } entry)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
+        if (FileHolder.Recall(Op, found.Directory, entry, Facts, Context) is { } recalled)
+            return recalled;
         if (ValidateUpdating(file) is { } error)
             return Refuse(error, path);
         var isLook = Held is { IsLook: true };

@@ -27,6 +27,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <summary>The filesystems that take the bytes, without room reserved for them; empty: any with room.</summary>
     internal ImmutableArray<FsId> InPlace { get; init; } = [];
 
+    /// <summary>The file that it continues, if the caller has that open; null: permissions are checked.</summary>
+    internal FileRecord? Held { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         var (path, refused) = await ParseAsync(request.Path);
@@ -45,7 +48,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !FitsReceipt(request.OfNewKey)))
             return Refuse(Errno.NotSupported, $"{path}: such an object is published when it is stored");
         if (request.IsTrial)
-            return await TryAsync(path);
+            return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
         if (options.IsInjection)
             return await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context);
         var answer = await OpenAsync(path, options);
@@ -65,24 +68,6 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return await FindAsync(path, follow: true) is (FoundFile file, null) && file.Record.Id == redirect.File
             ? new Status(Op, file.Path.ToString(), EntryListing.ToEntry(path.Name, file.Record))
             : new Done(Op);
-    }
-
-    private async Task<IFinal> TryAsync(EosPath path)
-    {
-        var ((real, found), end) = await LookAtAsync(path, follow: true);
-        if (end is not null)
-            return end;
-        var intent = found.Entry is null ? Intent.Create : Intent.Update;
-        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, intent, found.Entry)) is { } denied)
-            return Refuse(denied, path);
-        if (ReservedNames.CheckWrite(real) is { } reserved)
-            return Refuse(reserved);
-        return found.Entry switch
-        {
-            ChildEntry => Refuse(Errno.IsADirectory, $"{path}: is a directory"),
-            not null when !request.Overwrite => Refuse(Errno.Exists, $"{path}: file exists"),
-            _ => new Done(Op),
-        };
     }
 
     /// <summary>Through symbolic links to the file that they lead to; one that is not there is made.</summary>
@@ -117,7 +102,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             replaces: request.Overwrite && versions <= 0 && bucket is not { IsEnabled: true },
             await MeasurePartsAsync(directory, choice.Layout)
         );
-        if (exceeded is not null)
+        // A user who is over quota can still shrink a file. A version of it stays, so then it must become empty.
+        var unchanged = versions > 0 || bucket is { IsEnabled: true } ? 0 : Held?.Content.Size;
+        if (exceeded is not null && (Held is null || request.Size > unchanged))
             return Refuse(exceeded, path);
         left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name, versions > 0) ?? left;
 
@@ -125,7 +112,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         {
             Booking = booking,
             Bucket = bucket,
-            Limit = left is { } volume ? choice.Layout.LogicalOf(volume) : null,
+            Limit =
+                exceeded is not null ? unchanged
+                : left is { } volume ? choice.Layout.LogicalOf(volume)
+                : null,
         };
         if (CopiedPermissions.AreAskedFor(request.Options))
             plan = await new CopiedPermissions(request.Head, Who, Facts, Context).ApplyAsync(
@@ -246,6 +236,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Replaces = request.Replaces,
             Mode = request.Mode,
             Continues = request is { Continues: true, Replaces: not null },
+            IsHeldOpen = Held is not null,
+            Settings = Held is null || Facts.IsAudited ? null : request.Head.Open?.Settings,
             OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
             Headers =
                 Facts.Format >= Levels.VerifiedMetadata ? ObjectAttributes.SharedHeadersIn(request.Options) : null,

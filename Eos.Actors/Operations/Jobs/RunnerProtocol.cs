@@ -17,6 +17,8 @@ internal static class RunnerProtocol
         Converter = "converter",
         Fsck = "fsck";
 
+    public const string Lru = "lru";
+
     /// <summary>Changes the queue of a service. Answered <see cref="JobsChanged"/> when that is stored.</summary>
     public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed)
     {

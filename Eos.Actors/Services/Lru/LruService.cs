@@ -13,14 +13,12 @@ namespace Eos.Services;
 /// </summary>
 internal sealed class LruService : IService
 {
-    public const string ServiceName = "lru";
-
     /// <summary>Names of a path that is never removed: `/eos/INSTANCE`.</summary>
     private const int TopDepth = 2;
 
     private (WalkedDirectory? Directory, LruPolicy? Policy) _last;
 
-    public string Name => ServiceName;
+    public string Name => RunnerProtocol.Lru;
 
     public bool IsOn(ServiceFacts facts) => facts.View.Configuration.IsOn(LayoutPolicy.DefaultSpace, Name);
 

@@ -10,7 +10,10 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         eos.RunAsync(
             """
             count() { eos ns stat -m | grep -oPm1 "cmd=$1 total=\K\d+" || echo 0; }
-            mkdir tree m; (cd tree; seq 40 | split -l 1); tar -c tree | tar -x -C $A
+            mkdir tree m; (cd tree; seq 40 | split -l 1); 
+            settings() { echo $(($(count Chmod) + $(count Utimes))); }
+            before=$(settings); tar -c tree | tar -x -C $A; test $(settings) -lt $((before + 20))
+            is "$(stat -c '%a %Y' tree/*)" "$(stat -c '%a %Y' $B/tree/*)"
             eos mount m --path $E --cache 30; before=$(count Stat)
             for file in tree/*; do test -s m/$file; done; test $(count Stat) -lt $((before + 20))
             diff -r tree m/tree

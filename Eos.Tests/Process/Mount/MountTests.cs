@@ -145,13 +145,13 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             setfattr -n user.bytes -v 0x00ff f; is 'user.bytes=0x00ff' "$(getfattr -d -e hex $B/f 2>&1 | grep user)"
             is "$E/f" "$(getfattr --only-values -n eos.name f)"
             mkdir d; ln f g; is third "$(eos cat $E/g)"
-            fails 'File name too long' touch $(printf '%0256d' 0); fails 'Invalid argument' touch $'\xff'
+            fails 'File name too long' touch $(printf '%0256d' 0)
             mkdir many; (cd many; seq 300 | xargs mkfifo); is 300 "$(ls $B/many | sort -u | wc -l)"
             fails 'not empty' rmdir many
             eos attr set sys.versioning=2 $E/d; echo 1 > d/v; echo 2 > d/v
             is "v 1 2" "$(ls -A d) $(cat d/.sys.v#.v/* d/v | xargs)"
-            exec 3<> d/v; echo 3 > $B/d/v; ls -l d/.sys.v#.v; fails Stale sh -c 'dd if=f conv=fsync >&3'
-            exec 3>&-; is "1 2 3" "$(cat $B/d/.sys.v#.v/* d/v | sort | xargs)"
+            exec 3<> d/v; echo 3 > $B/d/v; ls -l d/.sys.v#.v; echo 4 | dd conv=fsync >&3
+            exec 3>&-; is "1 2 4" "$(cat $B/d/.sys.v#.v/* d/v | sort | xargs)"
             chmod 6755 f; touch -a -d @7 d; is "6755 7" "$(stat -c %a f) $(stat -c %X d)"
             """
         );

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>`./eos chaos --mount`: two mounts write and read each other's files while nodes and workers die.</summary>
+/// <summary>`./eos chaos --mount`: two mounts write and read each other's files while nodes and workers fail.</summary>
 internal static class MountChaos
 {
     /// <summary>Those of this instance, by the folder that their workers were given.</summary>
@@ -14,11 +14,16 @@ internal static class MountChaos
 
     private const string Round = """
         strike() { soon pgrep -P $(cat $ROOT/$1.pid); kill -9 $(pgrep -n -P $(cat $ROOT/$1.pid)) || true; }
+        pause() { local worker=$(pgrep -n -P $(cat $ROOT/$1.pid)); kill -STOP $worker; sleep 3; kill -CONT $worker; }
+        ((SEED % 2)) || eos attr set sys.versioning=2 $E
+        ((SEED % 3)) || eos fs config 1 configstatus=drain
+        python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py shared_log stop & logger=$!
         victim=$(eos status | sed -n "s/^node$NODE pid=\([0-9]*\).*/\1/p")
         python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py close_to_open $SEED stop > $ROOT/checked & checker=$!
+        pause a; pause b
         sleep $((2 + SEED % 5)); kill -9 $victim; sleep $((1 + SEED % 11)); strike a; eos up; strike b; sleep 3
         strike a; strike b
-        touch stop; wait $checker; rm -r $A
+        touch stop; wait $checker; wait $logger; eos fs config 1 configstatus=rw; rm -r $A
         """;
 
     public static async Task<int> RunAsync(TimeSpan time, int seed)
@@ -45,7 +50,9 @@ internal static class MountChaos
                 );
                 Console.Write($"node{node} and both workers killed: {said}");
             } while (TimeProvider.System.GetElapsedTime(began) < time);
-            Console.WriteLine("every open saw what was closed before it, and no call failed");
+            Console.WriteLine(
+                "every open saw what was closed before it, every append counted once, and no call failed"
+            );
             return 0;
         }
         catch (Xunit.Sdk.XunitException failure)

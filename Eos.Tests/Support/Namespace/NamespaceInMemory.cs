@@ -180,7 +180,7 @@ public sealed partial class NamespaceInMemory : IClock
         var facts = new Facts(Now, DirectoryModel.Settings) { DeletionPause = DeletionGate.PauseAt(Now) };
         var decision = Decide(message, facts);
         Follow(message.Directory, decision);
-        Carry(message.Directory, decision, facts);
+        Carry(message.Directory, OpenStateRules.SpareOpenFiles(decision, State(message.Directory), Now), facts);
         return decision.Reply;
     }
 

@@ -55,7 +55,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Only_bytes_become_a_version_and_that_keeps_its_inode()
+    public void Only_bytes_become_a_version_and_the_file_keeps_its_inode()
     {
         Set("sys.versioning", "3");
         Continue(Ann, 5);
@@ -64,8 +64,12 @@ public sealed class MountRulesTests
 
         Continue(Ann, 6);
 
-        Assert.Single(_eos.Ls($"{D}/.sys.v#.f"));
-        Assert.NotEqual(Node.InodeOf(first), Node.InodeOf(File));
+        var version = $"{D}/.sys.v#.f/{Assert.Single(_eos.Ls($"{D}/.sys.v#.f"))}";
+        Assert.Equal(Node.InodeOf(first), Node.InodeOf(File));
+        Assert.NotEqual(
+            Node.InodeOf(first),
+            Node.InodeOf(Assert.IsType<Status>(_eos.Do(h => new Stat(h, version))).Entry)
+        );
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new Look(h, $"fid:{first.Id}", MountProtocol.Rights.None)));
     }
 
@@ -169,9 +173,9 @@ public sealed class MountRulesTests
 
         var marks = Append().Appends;
 
-        Assert.False(AppendMarks.Tell(marks, 5, AppendMarks.Of(broken.Open)));
-        Assert.True(AppendMarks.Tell(marks, 5, AppendMarks.Of(other.Open)));
-        Assert.Null(AppendMarks.Tell(marks, 15, AppendMarks.Of(broken.Open)));
+        Assert.False(AppendMarks.Tell(marks, 5, AppendMarks.Of(broken.Open), null));
+        Assert.True(AppendMarks.Tell(marks, 5, AppendMarks.Of(other.Open), null));
+        Assert.False(AppendMarks.Tell(marks, 15, AppendMarks.Of(broken.Open), null));
 
         Redirect Append() => Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));
     }

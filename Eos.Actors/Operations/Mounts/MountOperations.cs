@@ -33,6 +33,33 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
     protected Refusal? LimitOfChange(FoundEntry found) =>
         found is FoundFile ? Limits.ChangeFile(found.Path) : Limits.Open(found.Path);
 
+    /// <returns>Null: the caller has the rights.</returns>
+    protected Refused? Judge(FoundEntry found, Rights needs)
+    {
+        var file = (found as FoundFile)?.Entry;
+        var directory = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
+        var isOwnAndEmpty =
+            file is { File.Content: { Size: 0, Locations.IsEmpty: true } }
+            && file.File.Owner.Uid == Who.Uid
+            && !PosixRules.Counts(directory, file.File);
+        var refusal = Check(Rights.Enter, Intent.Enter)
+            ?? Check(Rights.Read, Intent.Read)
+            ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
+            ?? (needs.HasFlag(Rights.Write) ? LimitOfChange(found) : null)
+            ?? (
+                file is null || needs == Rights.Enter ? null : LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now)
+            );
+        return refusal is null
+            ? null
+            : Refuse(
+                refusal.Why == Errno.NotPermitted ? refusal with { Why = Errno.AccessDenied } : refusal,
+                found.Path
+            );
+
+        Refusal? Check(Rights right, Intent intent) =>
+            needs.HasFlag(right) ? AccessRules.Check(Caller, directory, intent, file) : null;
+    }
+
     private bool IsRemoved(EosPath path) =>
         path.Role.IsFileHistory() || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 }
@@ -42,7 +69,12 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
     : MountOperation(request, who, facts)
 {
     protected override Task<IFinal> RunAsync(FoundEntry found) =>
-        Task.FromResult<IFinal>(request.Needs != Rights.None && Judge(found) is { } denied ? denied : Describe(found));
+        Task.FromResult(
+            (request.Needs == Rights.None ? null : Judge(found, request.Needs) ?? Recall(found)) ?? Describe(found)
+        );
+
+    private IFinal? Recall(FoundEntry found) =>
+        found is FoundFile file ? FileHolder.Recall(Op, file.Parent, file.Entry, Facts, Context) : null;
 
     private Status Describe(FoundEntry found)
     {
@@ -69,35 +101,6 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
                 Entry = file,
             }
             : await base.FindFileOfAsync(path, link);
-
-    /// <returns>Null: the caller has the rights.</returns>
-    private Refused? Judge(FoundEntry found)
-    {
-        var file = (found as FoundFile)?.Entry;
-        var directory = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
-        var isOwnAndEmpty =
-            file is { File.Content: { Size: 0, Locations.IsEmpty: true } }
-            && file.File.Owner.Uid == Who.Uid
-            && !PosixRules.Counts(directory, file.File);
-        var refusal = Check(Rights.Enter, Intent.Enter)
-            ?? Check(Rights.Read, Intent.Read)
-            ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
-            ?? (request.Needs.HasFlag(Rights.Write) ? LimitOfChange(found) : null)
-            ?? (
-                file is null || request.Needs == Rights.Enter
-                    ? null
-                    : LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now)
-            );
-        return refusal is null
-            ? null
-            : Refuse(
-                refusal.Why == Errno.NotPermitted ? refusal with { Why = Errno.AccessDenied } : refusal,
-                found.Path
-            );
-
-        Refusal? Check(Rights right, Intent intent) =>
-            request.Needs.HasFlag(right) ? AccessRules.Check(Caller, directory, intent, file) : null;
-    }
 }
 
 /// <summary>`utimensat`.</summary>

@@ -48,7 +48,11 @@ internal static class LeaseProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
 
-    public sealed record Renewed(OpId Op, Terms Terms) : IFinal;
+    public sealed record Renewed(OpId Op, Terms Terms) : IFinal
+    {
+        /// <summary>All nodes serve <see cref="HoldProtocol"/>.</summary>
+        public bool HasOpenState { get; init; }
+    }
 
     private static readonly Shape<Lease> LeaseCodec = new(
         "directory-lease",
@@ -88,11 +92,15 @@ internal static class LeaseProtocol
                     w.Int(4, m.Terms.Lag.Ticks);
                     w.UInts(5, m.Terms.Recalled);
                     w.Text(6, m.Terms.Eviction);
+                    w.Flag(7, m.HasOpenState);
                 },
                 r => new Renewed(
                     r.Part(1, KernelShapes.Op),
                     new Terms(r.UInt(2), r.UInt(3), new TimeSpan(r.Int(4)), r.UInts(5)) { Eviction = r.Text(6) }
                 )
+                {
+                    HasOpenState = r.Flag(7),
+                }
             ),
         ];
 }

@@ -1,0 +1,29 @@
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Answers whether the caller may upload to a path, and opens nothing.</summary>
+internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        var ((real, found), end) = await LookAtAsync(path, follow: true);
+        if (end is not null)
+            return end;
+        var intent = found.Entry is null ? Intent.Create : Intent.Update;
+        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, intent, found.Entry)) is { } denied)
+            return Refuse(denied, path);
+        if (ReservedNames.CheckWrite(real) is { } reserved)
+            return Refuse(reserved);
+        return found.Entry switch
+        {
+            ChildEntry => Refuse(Errno.IsADirectory, $"{path}: is a directory"),
+            not null when !request.Overwrite => Refuse(Errno.Exists, $"{path}: file exists"),
+            _ => new Done(Op),
+        };
+    }
+}

@@ -1,0 +1,92 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.HoldProtocol;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Changes the <see cref="OpenState"/> of a file whose permissions are checked, and describes it.</summary>
+internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(head with { Anchors = [] }, HeldFileOperation.Finder, facts, context)
+{
+    /// <summary>Ends the delegation of another mount before a file is opened.</summary>
+    /// <returns>What to answer while that lasts. Null: the file can be opened.</returns>
+    public static IFinal? Recall(
+        OpId op,
+        DirectoryId directory,
+        FileEntry file,
+        OperationFacts facts,
+        IOperationContext context
+    )
+    {
+        if (file.File.Opened?.IsDelegatedToOther(MountIds.Of(op)) != true)
+            return null;
+        context.TellDirectory(CommandFor(op, directory, file.Name, file.File, HoldKind.Recall, facts));
+        return Waiting(op);
+    }
+
+    /// <param name="path">Without links. Null: the file is in no directory any more.</param>
+    /// <param name="rights">What the new ticket allows.</param>
+    public async Task<IFinal> HoldAsync(
+        HoldFile request,
+        DirectoryId directory,
+        EosPath? path,
+        FileRecord file,
+        Rights rights
+    )
+    {
+        var command = CommandFor(Op, directory, path?.Name ?? "", file, request.Kind, Facts);
+        var reply = await AskAsync(command with { HasChanges = request.HasChanges });
+        if (reply is DirectoryProtocol.Refused { Why: Errno.InputOutput } fenced)
+            return Refuse(fenced.Refusal);
+        if (reply is not OpenStateProtocol.Held { File: var held })
+            return new Unknown(Op, "the file is being renamed or replaced");
+        if (
+            request.Kind is HoldKind.Open or HoldKind.Delegate
+            && held.Opened?.IsDelegatedToOther(command.Mount) == true
+        )
+            return Waiting(Op);
+        return await DescribeAsync(path, held, rights, asksQuota: request.Kind == HoldKind.Delegate);
+    }
+
+    public async Task<FileHeld> DescribeAsync(EosPath? path, FileRecord file, Rights rights, bool asksQuota)
+    {
+        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Life);
+        var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
+        return new FileHeld(
+            Op,
+            EntryListing.ToEntry(path?.Name ?? "", file),
+            text,
+            text.Length > 0 ? rights : Rights.None
+        )
+        {
+            IsDelegated = file.Opened?.IsDelegatedTo(MountIds.Of(Op)) == true,
+            MaxSize = asksQuota && holder.Uid != 0 && path is not null ? await AskMaxSizeAsync(path, file) : null,
+        };
+    }
+
+    private static Unknown Waiting(OpId op) => new(op, "another mount is storing its changes of the file");
+
+    private static OpenStateProtocol.Hold CommandFor(
+        OpId op,
+        DirectoryId directory,
+        string name,
+        FileRecord file,
+        HoldKind kind,
+        OperationFacts facts
+    ) => new(directory, new(facts.NewOp(), 0, Caller.Root), name, file.Id, kind, MountIds.Of(op));
+
+    private async Task<ulong?> AskMaxSizeAsync(EosPath path, FileRecord file)
+    {
+        if (await KnowAsync(path.Parent) is not ({ } directory, null) || directory.DeepestQuotaNode is null)
+            return null;
+        var attributes = await EffectiveAsync(directory.Record);
+        var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
+        return await Quota.AskVolumeLeftAsync(directory, space, file.Owner) is { } left
+            ? file.Content.Size + file.Content.Layout.LogicalOf(left)
+            : null;
+    }
+}

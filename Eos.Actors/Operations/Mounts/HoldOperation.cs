@@ -1,0 +1,49 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Api.HoldProtocol;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Holds a file by its path and the caller's permissions. <see cref="TicketOperation"/> needs neither.
+/// </summary>
+internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, OperationFacts facts)
+    : MountOperation(request, who, facts)
+{
+    /// <summary>What a request must need, so that nobody holds a file that he cannot use.</summary>
+    public static bool IsValid(HoldFile request) =>
+        request.Kind switch
+        {
+            HoldKind.Return or HoldKind.Close => true,
+            HoldKind.Delegate => request.Needs.HasFlag(Rights.Write),
+            HoldKind.Open or HoldKind.Renew => (request.Needs & (Rights.Read | Rights.Write)) != 0,
+            _ => false,
+        };
+
+    protected override async Task<IFinal> RunAsync(FoundEntry found)
+    {
+        if (Facts.Format < Levels.OfOpenState || !IsValid(request))
+            return Refuse(Errno.NotSupported, $"{found.Path}: it cannot be held in this way");
+        if (
+            found is not FoundFile { Record.IsLink: false, Above: { } directory } file
+            || file.Record.Inode != request.Inode
+        )
+            return Refuse(Errno.Stale, $"{found.Path}: is another file by now");
+        if (request.Needs != Rights.None && Judge(found, request.Needs) is { } denied)
+            return denied;
+
+        var earlier = OpenTicket.Verify(request.Head.Open?.Ticket, Who.Uid, Facts.SigningKeys(), Facts.Now);
+        var rights = await FindLastingRightsAsync(request.Head, file.Path, directory, file.Record, request.Needs);
+        rights |= earlier?.Inode == file.Record.Inode ? earlier.Rights : Rights.None;
+        return await new FileHolder(request.Head, Who, Facts, Context).HoldAsync(
+            request,
+            file.Parent,
+            file.Path,
+            file.Record,
+            rights
+        );
+    }
+}

@@ -1,0 +1,54 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Api.MountProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>The permissions that a user had for a file when a mount opened it. Gateways sign it.</summary>
+internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant Expires)
+{
+    /// <summary>Each renewal gives a new ticket, so this bounds only the silence of a mount.</summary>
+    public static readonly TimeSpan Life = TimeSpan.FromHours(1);
+
+    private static readonly Shape<OpenTicket> Codec = new(
+        "open-ticket",
+        (v, w) =>
+        {
+            w.UInt(1, v.Inode);
+            w.UInt(2, v.Uid);
+            w.UInt(3, (ulong)v.Rights);
+            w.At(4, v.Expires);
+        },
+        r => new OpenTicket(r.UInt(1), r.UInt32(2), (Rights)r.UInt(3), r.At(4))
+    );
+
+    /// <returns>Null: the text is forged, expired, or another user's.</returns>
+    public static OpenTicket? Verify(string? text, uint uid, CapabilityKeys? keys, Instant now) =>
+        text?.Split('.') is [var body, var mac]
+        && (IsSigned(body, mac, keys?.Current) || IsSigned(body, mac, keys?.Previous))
+        && Codec.Decode(Base64Url.DecodeFromChars(body)) is var ticket
+        && ticket.Uid == uid
+        && now < ticket.Expires
+            ? ticket
+            : null;
+
+    public string Sign(CapabilityKey key)
+    {
+        var body = Base64Url.EncodeToString(Codec.Encode(this));
+        return $"{body}.{MacOf(body, key)}";
+    }
+
+    private static bool IsSigned(string body, string mac, CapabilityKey? key) =>
+        key is not null
+        && CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes(mac),
+            Encoding.UTF8.GetBytes(MacOf(body, key))
+        );
+
+    private static string MacOf(string body, CapabilityKey key) =>
+        Base64Url.EncodeToString(Hmac.Sha256(key.Secret.AsSpan(), Encoding.UTF8.GetBytes($"eos open file {body}")));
+}

@@ -1,0 +1,155 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.HoldProtocol;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Runs a mount's request for a file that it has open, wherever that is by now. The ticket takes the place of the
+/// permission checks, so the file is searched as root.
+/// </summary>
+internal sealed class TicketOperation(
+    OpenTicket ticket,
+    IPathRequest request,
+    VirtualIdentity holder,
+    OperationFacts facts
+) : Operation(request.Head with { Anchors = [] }, HeldFileOperation.Finder, facts)
+{
+    /// <summary>How many rewrites of a file are followed.</summary>
+    private const int MaxSuccessors = 64;
+
+    private readonly Head _head = request.Head with { Anchors = [], Open = null };
+    private string? _realName;
+
+    protected override bool TakesDetached => true;
+
+    /// <returns>Null: the request has no valid ticket for what it does, and is checked as usual.</returns>
+    public static TicketOperation? For(IRequest request, VirtualIdentity who, OperationFacts facts)
+    {
+        if (OpenTicket.Verify(request.Head.Open?.Ticket, who.Uid, facts.SigningKeys(), facts.Now) is not { } ticket)
+            return null;
+        Rights? needs = request switch
+        {
+            HoldFile hold when HoldOperation.IsValid(hold) => hold.Needs,
+            OpenRead => Rights.Read,
+            OpenUpdate { Opening: Opening.Transfer } => Rights.Write,
+            OpenWrite { Opening: Opening.Transfer, Continues: true, Replaces: not null } => Rights.Write,
+            _ => null,
+        };
+        return needs is { } rights && ticket.Rights.HasFlag(rights)
+            ? new(ticket, (IPathRequest)request, who, facts)
+            : null;
+    }
+
+    internal override string? RealNameOf(string text) => text == request.Path ? _realName : null;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        if ((await FindAtPathAsync() ?? await FindByIdAsync()) is not { } found)
+            return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
+        _realName = found.HasMoved || EntryNumber.IsOne(request.Path) ? $"{found.Named}" : null;
+        var held = new HeldFile(holder, found.Real ?? found.Named, found.Answer, null) { Named = found.Named };
+        switch (request)
+        {
+            case HoldFile hold:
+                var answer = await new FileHolder(_head, holder, Facts, Context).HoldAsync(
+                    hold,
+                    found.Answer.Directory,
+                    found.Real,
+                    found.File,
+                    ticket.Rights
+                );
+                return answer is FileHeld file
+                    ? file with
+                    {
+                        HasMoved = found.HasMoved,
+                        IsRemoved = found.IsRemoved,
+                    }
+                    : answer;
+            case OpenRead read:
+                return await new OpenReadOperation(read with { Head = _head }, holder, Facts) { Held = held }.RunAsync(
+                    Context
+                );
+            case OpenUpdate update when !found.IsRemoved:
+                return await new OpenUpdateOperation(update with { Head = _head }, Who, Facts) { Held = held }.RunAsync(
+                    Context
+                );
+            case OpenWrite write when !found.IsRemoved && write.Replaces == found.File.Id:
+                var path = found.HasMoved ? $"{found.Real}" : write.Path;
+                return await new OpenWriteOperation(
+                    write with
+                    {
+                        Head = _head with { Open = request.Head.Open },
+                        Path = path,
+                    },
+                    holder,
+                    Facts
+                )
+                {
+                    Held = found.File,
+                }.RunAsync(Context);
+            default:
+                return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
+        }
+    }
+
+    private async Task<OpenedFile?> FindAtPathAsync() =>
+        !request.Path.StartsWith("fid:", StringComparison.Ordinal)
+        && await ParseAsync(request.Path) is ({ IsRoot: false } path, null)
+        && await LookAtAsync(path, follow: true) is ((var real, { Entry: FileEntry entry } answer), null)
+        && entry.File.Inode == ticket.Inode
+            ? new(path, real, answer)
+            : null;
+
+    private async Task<OpenedFile?> FindByIdAsync()
+    {
+        var id = request.Head.Open!.File;
+        for (var rewrites = 0; rewrites < MaxSuccessors && await FindAsync(id) is { } found; rewrites++)
+        {
+            if (!found.IsRemoved || found.File.Opened is not { Successor.Value: > 0 } replaced)
+                return found.File.Inode == ticket.Inode ? found : null;
+            id = replaced.Successor;
+        }
+        return null;
+    }
+
+    private async Task<OpenedFile?> FindAsync(FileId id)
+    {
+        var (path, end) = await ParseAsync($"fid:{id.Value}");
+        if (Detached is var (keeper, removed) && removed.File.Id == id)
+        {
+            var directory = new DirectoryRecord(keeper, default, default, 0, default, NoOptions);
+            var file = removed.File with { Content = removed.File.Content with { Locations = removed.Unlinked } };
+            var answer = new DirectoryProtocol.Found(keeper, Op, directory, default, new FileEntry("", file), null);
+            return new(EosPath.Root.Child(removed.Name), null, answer) { HasMoved = true, IsRemoved = true };
+        }
+        return
+            end is null
+            && await LookAtAsync(path) is ((var real, { Entry: FileEntry entry } found), null)
+            && entry.File.Id == id
+            ? new(real, real, found)
+            {
+                HasMoved = true,
+                IsRemoved =
+                    real.Role.IsFileHistory()
+                    || real.Role.IsObjectHistory()
+                    || RecycleBin.IsInside(real, RecycleBin.Root(Facts.Settings.Instance)),
+            }
+            : null;
+    }
+
+    /// <param name="Named">The path for logs and errors.</param>
+    /// <param name="Real">Without links. Null: it is in no directory any more.</param>
+    private sealed record OpenedFile(EosPath Named, EosPath? Real, DirectoryProtocol.Found Answer)
+    {
+        public FileRecord File => ((FileEntry)Answer.Entry!).File;
+
+        public bool HasMoved { get; init; }
+
+        public bool IsRemoved { get; init; }
+    }
+}

@@ -1,0 +1,292 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Api.HoldProtocol;
+using static Eos.Api.MountProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// What the instance has granted for an open file: a ticket for each of its users, and the delegation without which
+/// writes are not buffered. An instance of an earlier format grants nothing, and all writes are buffered.
+/// </summary>
+internal sealed class FileHold(OpenFile file, MountParts parts)
+{
+    /// <summary>Most files are closed sooner, and cost the instance nothing.</summary>
+    private static readonly TimeSpan FirstRenewal = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<EosClient, Ticket> _tickets = [];
+    private Instant _renewAt = BootClock.Instance.Now + FirstRenewal;
+    private bool _isRenewing;
+    private bool _isChecking;
+    private bool _isJournaled;
+
+    /// <summary>By whom the instance must be told of the close. Null: it need not be.</summary>
+    private EosClient? _holder;
+
+    /// <summary>By whom the delegation was granted. Null: there is none.</summary>
+    private EosClient? _delegate;
+
+    /// <summary>The last request that found the delegation intact, and the directory whose lease covers that.</summary>
+    private (Question Asked, Node? Directory)? _checked;
+
+    /// <summary>The creator of a new file, if he may leave <see cref="FileSettings"/> to its first commit.</summary>
+    public EosClient? DefersSettings { get; private set; }
+
+    /// <inheritdoc cref="FileHeld.MaxSize"/>
+    public ulong? MaxSize { get; private set; }
+
+    /// <summary>Another client has removed the file, so the kernel may still know its name.</summary>
+    public bool IsRemovedElsewhere { get; private set; }
+
+    public bool WritesThrough => IsOn && _delegate is null && !Node.IsRemoved;
+
+    private bool IsOn => parts.Leases.HasOpenState;
+
+    private Node Node => file.Node;
+
+    /// <summary>Gives open files the tickets that the last worker had.</summary>
+    public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
+    {
+        foreach (var (id, tickets) in parts.Journal.Inherited(Table.Tickets, Ticket.ListCodec))
+        {
+            if (!open.TryGetValue(id, out var file))
+            {
+                parts.Journal.Remove(Table.Tickets, id);
+                continue;
+            }
+            parts.Leases.HasOpenState = file.Hold._isJournaled = true;
+            foreach (var ticket in tickets)
+                file.Hold._tickets[file.Hold._holder = parts.Callers.ClientOf(ticket.Login)] = ticket;
+        }
+    }
+
+    /// <summary>The last worker may have had a delegation. The next tick confirms or returns it.</summary>
+    public void Reclaim(EosClient writer) => _delegate = writer;
+
+    /// <summary>The file was created and opened by one request.</summary>
+    public void Accept(EosClient client, FileHeld created)
+    {
+        _tickets[client] = new(parts.Callers.LoginOf(client), created.Ticket, created.Rights);
+        _delegate = created.IsDelegated ? client : null;
+        MaxSize = created.MaxSize;
+        DefersSettings = created.TakesSettings ? client : null;
+    }
+
+    /// <summary>A file that cannot be held is still used by its path.</summary>
+    public Task OpenAsync(EosClient client, Rights rights) => TryAskAsync(client, HoldKind.Open, rights);
+
+    /// <summary>How a request reaches the file by a ticket. Null: there is none with these rights.</summary>
+    public Address? AddressFor(EosClient client, Rights rights) =>
+        _tickets.GetValueOrDefault(client) is { Text.Length: > 0 } ticket && ticket.Rights.HasFlag(rights)
+            ? new Address(
+                NodeTable.PathOf(Node) is null ? Address.NumberOf(Node, Node.Stored.Id) : Address.Of(Node).Path,
+                null
+            )
+            {
+                Handle = new(ticket.Text, new(Node.Stored.Id)),
+            }
+            : null;
+
+    /// <summary>Learns how the file is now, also that it was removed. ESTALE: its bytes are gone too.</summary>
+    public async Task<Address> LocateAsync(EosClient client, Rights rights)
+    {
+        var isHeld =
+            AddressFor(client, rights) is not null && await TryAskAsync(client, HoldKind.Open, rights) is not null;
+        var path = isHeld ? "" : await parts.Finder.LocateAsync(Node, client);
+        return AddressFor(client, rights) ?? new Address(path, null);
+    }
+
+    /// <summary>Called in the file's turn before a change. It asks for a delegation unless there is one.</summary>
+    /// <param name="again">It also asks if there is one, to learn the quota.</param>
+    public async Task DelegateAsync(EosClient writer, bool again = false)
+    {
+        if (Node.IsRemoved || !IsOn || (_delegate is not null && !again))
+            return;
+        var asked = parts.Leases.Ask(writer);
+        var held = await TryAskAsync(writer, HoldKind.Delegate, Rights.Write);
+        MaxSize = held?.MaxSize;
+        if (held is { IsDelegated: true })
+            _delegate = writer;
+        if (held is not { IsDelegated: true, IsRemoved: false })
+        {
+            await CommitAndReturnAsync();
+            return;
+        }
+
+        var directory =
+            held is { HasMoved: false, Entry.IsSpread: false } && Node.Names is [.., var name] ? name.Parent : null;
+        _checked = (asked, directory);
+        if (directory is not null)
+            parts.Leases.Take(directory, asked);
+    }
+
+    /// <summary>A commit has ended the delegation.</summary>
+    public void NoteCommit() => (_delegate, _checked, DefersSettings) = (null, null, null);
+
+    /// <summary>Called in the file's turn.</summary>
+    public async Task ReturnAsync()
+    {
+        if (_delegate is not { } writer)
+            return;
+        NoteCommit();
+        await TryAskAsync(writer, HoldKind.Return, Rights.None);
+    }
+
+    /// <summary>Called in the file's turn, when its last descriptor is closed.</summary>
+    public async Task CloseAsync()
+    {
+        if (_isJournaled)
+            parts.Journal.Remove(Table.Tickets, Node.Id);
+        var client = _delegate ?? _holder;
+        NoteCommit();
+        (_holder, _isJournaled, _renewAt) = (null, false, BootClock.Instance.Now + FirstRenewal);
+        if (client is not null)
+            await TryAskAsync(client, HoldKind.Close, Rights.None);
+    }
+
+    public bool NeedsRenewal => IsOn && !_isRenewing && BootClock.Instance.Now >= _renewAt;
+
+    /// <summary>
+    /// A recall ends the lease on the file's directory. A delegation that buffers nothing is not kept.
+    /// </summary>
+    public bool NeedsCheck =>
+        IsOn
+        && !_isChecking
+        && _delegate is not null
+        && (
+            file.Changes is null
+            || _checked is not ({ } asked, { } directory)
+            || parts.Leases.LifeOf(directory, asked, asked.Caller) is null
+        );
+
+    /// <summary>It does not wait for the file's turn, because a commit may take long.</summary>
+    public async Task RenewAsync(List<(EosClient Client, Rights Rights)> users)
+    {
+        _isRenewing = true;
+        try
+        {
+            foreach (var (client, rights) in users)
+                if (await TryAskAsync(client, HoldKind.Renew, rights) is not null)
+                    _holder = client;
+        }
+        finally
+        {
+            (_isRenewing, _renewAt) = (false, BootClock.Instance.Now + RenewalInterval);
+        }
+
+        if (Node.Open is null)
+            await CloseAsync();
+        if (Node.Open != file)
+            return;
+        parts.Journal.Put(Table.Tickets, Node.Id, Ticket.ListCodec, [.. _tickets.Values]);
+        _isJournaled = true;
+    }
+
+    public async Task CheckAsync()
+    {
+        _isChecking = true;
+        try
+        {
+            using var turn = await file.Turns.TakeAsync();
+            if (file.Changes is null || Node.IsRemoved)
+                await ReturnAsync();
+            else if (_delegate is { } writer)
+                await DelegateAsync(writer, again: true);
+        }
+        finally
+        {
+            _isChecking = false;
+        }
+    }
+
+    /// <summary>Changes that cannot be stored stay here, and keep nobody else waiting.</summary>
+    private async Task CommitAndReturnAsync()
+    {
+        if (_delegate is null)
+            return;
+        try
+        {
+            await file.CommitAsync();
+        }
+        finally
+        {
+            await ReturnAsync();
+        }
+    }
+
+    /// <returns>Null: the file is gone, or closed to the client.</returns>
+    /// <exception cref="EosException">EIO: the mount is fenced.</exception>
+    private async Task<FileHeld?> TryAskAsync(EosClient client, HoldKind kind, Rights needs)
+    {
+        if (!IsOn)
+            return null;
+        var askedAt = parts.Nodes.Tick();
+        try
+        {
+            var held = await (
+                AddressFor(client, needs) is { } at ? AskAsync(at) : parts.Finder.AtAsync(Node, client, AskAsync)
+            );
+            if (held.Rights.HasFlag(_tickets.GetValueOrDefault(client)?.Rights ?? default) || kind == HoldKind.Renew)
+                _tickets[client] = new(parts.Callers.LoginOf(client), held.Ticket, held.Rights);
+            parts.Nodes.Learn(Node, held.Entry, askedAt);
+            if (held.IsRemoved && !Node.IsRemoved)
+            {
+                IsRemovedElsewhere = true;
+                parts.Nodes.MarkRemoved(Node);
+                parts.Channel.ExpireAttributes(Node.Id);
+            }
+            return held;
+        }
+        catch (EosException fenced) when (fenced.Why == Errno.InputOutput && kind == HoldKind.Delegate)
+        {
+            NoteCommit();
+            throw;
+        }
+        catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
+        {
+            return null;
+        }
+
+        Task<FileHeld> AskAsync(Address at)
+        {
+            var handle = AddressFor(client, Rights.None)?.Handle;
+            var hasChanges = file.Changes is not null && kind != HoldKind.Close;
+            return client.AskAsync<FileHeld>(
+                head => new HoldFile(
+                    (at with { Handle = handle }).On(head),
+                    at.Path,
+                    Node.FileInodeOf(Node.Stored),
+                    kind,
+                    needs,
+                    hasChanges
+                ),
+                default
+            );
+        }
+    }
+
+    private sealed record Ticket(Login Login, string Text, Rights Rights)
+    {
+        private static readonly Shape<Ticket> Codec = new(
+            "mount-ticket",
+            (v, w) =>
+            {
+                w.Part(1, Login.Codec, v.Login);
+                w.Text(2, v.Text);
+                w.UInt(3, (ulong)v.Rights);
+            },
+            r => new Ticket(r.Part(1, Login.Codec), r.Text(2), (Rights)r.UInt(3))
+        );
+
+        public static readonly Shape<ImmutableArray<Ticket>> ListCodec = new(
+            "mount-tickets",
+            (v, w) => w.Parts(1, Codec, v),
+            r => r.Parts(1, Codec)
+        );
+    }
+}

@@ -1,0 +1,79 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Files that programs have open while other machines, a quota or a small spool get in their way.</summary>
+public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<MountedInstance>
+{
+    private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py";
+
+    [FuseFact("python3")]
+    public Task An_open_file_keeps_its_bytes_whoever_replaces_or_removes_it() =>
+        eos.RunAsync(
+            $"""
+            mkdir $A/coded $A/versions $A/bin; eos attr set sys.forced.layout=rs:2+1 $E/coded
+            eos attr set sys.versioning=1 $E/versions; eos recycle config --add-bin $E/bin
+            {Calls} replaced . coded versions bin
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task An_open_file_keeps_its_permissions() => eos.RunAsync($"{Calls} permissions");
+
+    [FuseFact("python3", "curl")]
+    public Task Another_opener_sees_buffered_writes_and_a_follower_only_whole_lines() =>
+        eos.RunAsync(
+            $$"""
+            {{Calls}} followed
+            http=$(eos status | grep -oPm1 ' http=\K\S+')
+            {{Calls}} recalled "curl -fsSL --noproxy '*' http://$http$E/f" "eos cat $E/f"
+            """
+        );
+
+    [FuseFact("python3", "pgrep")]
+    public Task A_paused_mount_loses_its_delegation_and_cannot_commit() =>
+        eos.RunAsync(
+            $"""
+            mkdir m; eos mount m --path $E --foreground 2> log & server=$!; soon mountpoint -q m
+            {Calls} fenced $L/m $(pgrep -P $server); eos umount m; grep 'silent for too long' log
+            """
+        );
+
+    [FuseFact("fallocate")]
+    public Task A_write_beyond_the_quota_fails_and_shrinking_works() =>
+        eos.RunAsync(
+            """
+            cd $A; as 4001 sh -c 'for f in one two three four; do head -c 200000 /dev/zero > $f; done'
+            as 4001 sh -c 'echo first > notes'
+            eos quota set -u 4001 -v 100k -i 100 -p $E; eos space quota default on
+            trap 'eos space quota default off' EXIT
+            full() { [ "$(as 4001 stat -f -c %a .)" = 0 ]; }; soon full
+            fails 'quota' as 4001 bash -c 'echo second >> notes'; fails 'quota' as 4001 fallocate -l 1M notes
+            as 4001 sh -ec ': > one; truncate -s 0 two; truncate -s 5 three; echo less > four'
+            is "0 0 5 5 6" "$(for f in one two three four notes; do wc -c < $B/$f; done | xargs)"
+            """
+        );
+
+    [FuseFact]
+    public Task A_file_can_be_larger_than_the_spool() =>
+        eos.RunAsync(
+            """
+            mkdir m spool; mount -t tmpfs -o size=2m tmpfs spool; trap 'umount -l spool' EXIT
+            eos mount m --path $E --spool spool; head -c 7000000 /dev/urandom > large
+            exec 3> m/other; head -c 1500000 large >&3; cp large m/f; exec 3>&-
+            cmp large $B/f; is 1500000 "$(wc -c < $B/other)"; eos umount m
+            """
+        );
+
+    [FuseFact("fallocate")]
+    public Task Any_bytes_are_a_name_and_fallocate_sets_the_length() =>
+        eos.RunAsync(
+            """
+            cd $A; name=$'M\xe4rz'; mkdir $name; echo text > $name/$name; ln -s $name/$name link; ln -s pid:123 number
+            is "$name text $name/$name pid:123" "$(ls $B/$name) $(cat $B/link) $(readlink $B/link $B/number | xargs)"
+            is text "$(eos cat $E/link)"; rm -r $B/$name
+            echo start > f; fallocate -l 100000 f; fallocate -n -l 200000 f; fallocate -l 3 f
+            is "100000 start" "$(wc -c < $B/f) $(head -n 1 $B/f)"; fails 'unsupported' fallocate -p -l 4096 f
+            """
+        );
+}

@@ -1,0 +1,223 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Tests.Support;
+using static Eos.Api.HoldProtocol;
+using static Eos.Gateway.GatewayProtocol;
+using Needs = Eos.Api.MountProtocol.Rights;
+
+namespace Eos.Tests.Unit.Mount;
+
+/// <summary>What the instance keeps for the files that mounts have open.</summary>
+public sealed class OpenStateTests
+{
+    private const string D = "/eos/dev/d",
+        F = $"{D}/f";
+    private const uint Ann = 1001,
+        Bob = 1002;
+    private const ulong A = 0xa,
+        B = 0xb;
+
+    private readonly NamespaceInMemory _eos = new();
+    private readonly List<FileId> _deleted = [];
+    private readonly Entry _file;
+
+    public OpenStateTests()
+    {
+        _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
+        _eos.Put(F, Ann);
+        _eos.Deleting = order => _deleted.AddRange(order.Files);
+        _file = Assert.IsType<Status>(_eos.Do(h => new Stat(h, F))).Entry;
+    }
+
+    [Theory]
+    [InlineData("remove")]
+    [InlineData("upload")]
+    [InlineData("rename")]
+    [InlineData("remove the directory")]
+    public void The_bytes_of_an_open_file_stay_until_it_is_closed(string how)
+    {
+        var held = Hold(A, HoldKind.Renew, Needs.Read);
+        _eos.Put($"{D}/other");
+        if (how == "upload")
+            _eos.Put(F);
+        else
+            _eos.Must(h => how == "rename" ? new Rename(h, $"{D}/other", F, true) : new RemoveFile(h, F));
+        if (how == "remove the directory")
+        {
+            _eos.Must(h => new RemoveFile(h, $"{D}/other"));
+            _eos.Must(h => new RemoveDirectory(h, D));
+        }
+
+        _eos.Now += TimeSpan.FromSeconds(40);
+        Assert.True(Hold(A, HoldKind.Renew, Needs.Read, held).IsRemoved);
+        Assert.Equal(_file.Id, Assert.IsType<Redirect>(_eos.Do(new OpenRead(HeadOf(A, held), F))).File.Value);
+        Assert.DoesNotContain(new FileId(_file.Id), _deleted);
+
+        Hold(A, HoldKind.Close, Needs.None, held);
+        Assert.Contains(new FileId(_file.Id), _deleted);
+    }
+
+    [Fact]
+    public void A_ticket_outlasts_permissions_and_names_but_only_for_its_user_rights_and_time()
+    {
+        var (reads, writes) = (Hold(A, HoldKind.Open, Needs.Read), Hold(A, HoldKind.Open, Needs.Write));
+        _eos.Must(h => new Rename(h, F, $"{D}/g", false));
+        _eos.Must(h => new ChangeMode(h, D, 0));
+
+        Assert.IsType<Redirect>(_eos.Do(new OpenRead(HeadOf(A, reads), F)));
+        Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, writes), F)));
+        Assert.IsType<Refused>(_eos.Do(new OpenUpdate(HeadOf(A, reads), $"{D}/g")));
+        Assert.IsType<Refused>(_eos.Do(new OpenRead(HeadOf(A, writes), $"{D}/g")));
+        Assert.IsType<Refused>(_eos.Do(new OpenUpdate(HeadOf(A, writes), $"{D}/g") { Opening = Opening.Handle }));
+        Assert.IsType<Refused>(_eos.Do(new OpenRead(HeadOf(A, reads, Bob), $"{D}/g")));
+        Assert.IsType<Refused>(_eos.Do(new OpenRead(HeadOf(A, reads with { Ticket = $"x{reads.Ticket}" }), $"{D}/g")));
+        Assert.IsType<Refused>(_eos.Do(RequestOf(B, HoldKind.Open, Needs.Read, null) with { Path = $"{D}/g" }));
+        _eos.Now += TimeSpan.FromHours(1);
+        Assert.IsType<Refused>(_eos.Do(new OpenRead(HeadOf(A, reads), $"{D}/g")));
+    }
+
+    [Fact]
+    public void The_ticket_of_a_new_file_does_not_change_what_is_written_once()
+    {
+        _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.acl", $"u:{Ann}:rwx!u"), "", false));
+
+        var created = _eos.Do(
+            new TouchFile(HeadOf(A), $"{D}/new", true, false)
+            {
+                NewMode = 0x1a4,
+                WantsStatus = true,
+                Opens = Needs.Write,
+            }
+        );
+
+        Assert.Equal((true, Needs.None), (Assert.IsType<FileHeld>(created).IsDelegated, ((FileHeld)created).Rights));
+    }
+
+    [Fact]
+    public void Another_opener_waits_for_the_commit_and_the_file_is_then_shared_for_a_while()
+    {
+        var held = Hold(A, HoldKind.Delegate, Needs.Write);
+        Assert.True(held.IsDelegated);
+        Assert.IsType<Redirect>(_eos.Do(new OpenRead(HeadOf(A), F)));
+
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenUpdate(h, F)));
+        Assert.IsType<Unknown>(_eos.Do(RequestOf(B, HoldKind.Open, Needs.Read, null)));
+        Assert.False(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
+        Commit(held, 9);
+
+        Assert.Equal(9ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, F))).Size);
+        Assert.False(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
+        _eos.Now += OpenStateRules.Grace;
+        Assert.True(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public void No_delegation_is_granted_while_other_mounts_have_the_file_open(int readers)
+    {
+        var mounts = Enumerable.Range(100, readers).Select(number => (ulong)number).ToList();
+        mounts.ForEach(mount => Hold(mount, HoldKind.Renew, Needs.Read));
+        mounts.SkipLast(1).ToList().ForEach(mount => Hold(mount, HoldKind.Close, Needs.None));
+
+        Assert.InRange(
+            Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, F))).File.Opened!.Holders.Length,
+            0,
+            4
+        );
+        Assert.False(Hold(A, HoldKind.Delegate, Needs.Write).IsDelegated);
+        _eos.Now += OpenStateRules.HoldLife;
+        Assert.True(Hold(A, HoldKind.Delegate, Needs.Write).IsDelegated);
+    }
+
+    [Fact]
+    public void A_silent_mount_is_fenced_only_if_another_client_opens_the_file()
+    {
+        var held = Hold(A, HoldKind.Delegate, Needs.Write);
+        _eos.Now += TimeSpan.FromMinutes(10);
+        _eos.AddFilesystem(1);
+        Commit(held, 4);
+
+        Hold(A, HoldKind.Delegate, Needs.Write, held);
+        _eos.Now += OpenStateRules.DelegationLife;
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+        _eos.Now += OpenStateRules.Grace;
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+        Assert.Equal(4ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, F))).Size);
+
+        Assert.Equal(Errno.InputOutput, Assert.IsType<Refused>(_eos.Do(new OpenUpdate(HeadOf(A, held), F))).Why);
+        var again = RequestOf(A, HoldKind.Delegate, Needs.Write, held) with { HasChanges = true };
+        Assert.Equal(Errno.InputOutput, Assert.IsType<Refused>(_eos.Do(again)).Why);
+        Hold(A, HoldKind.Close, Needs.None, held);
+        Commit(held, 5);
+    }
+
+    [Fact]
+    public void A_file_that_is_rewritten_and_renamed_is_still_the_open_one()
+    {
+        _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.versioning", "3"), "", false));
+        var held = Hold(A, HoldKind.Renew, Needs.Write);
+        var rewrite = new OpenWrite(HeadOf(B), F, 7, true, null) { Replaces = new(_file.Id), Continues = true };
+        _eos.Commit(Assert.IsType<Redirect>(_eos.Do(rewrite)), 7);
+        _eos.Must(h => new Rename(h, F, $"{D}/g", false));
+
+        var now = Hold(A, HoldKind.Renew, Needs.Write, held);
+
+        Assert.Equal((7ul, true, false), (now.Entry.Size, now.HasMoved, now.IsRemoved));
+    }
+
+    [Fact]
+    public void An_append_is_known_by_its_mount_however_many_others_follow()
+    {
+        var held = Hold(A, HoldKind.Open, Needs.Write);
+        var (lost, stored) = (Append(A), Append(A));
+        _eos.Commit(stored, 4);
+        for (var size = 5ul; size < 40; size++)
+            _eos.Commit(Append(B), size);
+
+        var marks = Append(A).Appends;
+
+        Assert.True(AppendMarks.Tell(marks, 3, AppendMarks.Of(stored.Open), A));
+        Assert.False(AppendMarks.Tell(marks, 3, AppendMarks.Of(lost.Open), A));
+        Assert.Null(AppendMarks.Tell(marks, 3, AppendMarks.Of(lost.Open), null));
+
+        Redirect Append(ulong mount) =>
+            Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(mount, held), F) { IsAppend = true }));
+    }
+
+    [Fact]
+    public void An_operation_that_was_running_leaves_no_lane_without_the_id_of_the_mount()
+    {
+        var operations = new OpSequence();
+        var running = operations.Begin();
+        operations.Mount = A;
+        operations.End(running);
+
+        Assert.Equal(A, MountIds.Of(operations.Begin().Op));
+    }
+
+    private Head HeadOf(ulong mount, FileHeld? held = null, uint uid = Ann)
+    {
+        var head = _eos.Head(uid);
+        return head with
+        {
+            Op = head.Op with { Client = MountIds.Mark(head.Op.Client, mount) },
+            Open = held is null ? null : new(held.Ticket, new(held.Entry.Id)),
+        };
+    }
+
+    private HoldFile RequestOf(ulong mount, HoldKind kind, Needs needs, FileHeld? held) =>
+        new(HeadOf(mount, held), F, _file.Id, kind, needs, false);
+
+    private FileHeld Hold(ulong mount, HoldKind kind, Needs needs, FileHeld? held = null) =>
+        Assert.IsType<FileHeld>(_eos.Do(RequestOf(mount, kind, needs, held)));
+
+    private void Commit(FileHeld held, ulong size) =>
+        Assert.IsType<FstProtocol.Committed>(
+            _eos.Commit(Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), F))), size)
+        );
+}
