@@ -16,14 +16,15 @@ internal static class MountChaos
         strike() { soon pgrep -P $(cat $ROOT/$1.pid); kill -9 $(pgrep -n -P $(cat $ROOT/$1.pid)) || true; }
         pause() { local worker=$(pgrep -n -P $(cat $ROOT/$1.pid)); kill -STOP $worker; sleep 3; kill -CONT $worker; }
         ((SEED % 2)) || eos attr set sys.versioning=2 $E
-        ((SEED % 3)) || eos fs config 1 configstatus=drain
+        disk=$(eos fs ls -m | grep "/node$NODE/" | grep -oPm1 '(^| )id=\K\d+') # the others must take both replicas
+        ((SEED % 3)) || eos fs config $disk configstatus=drain
         python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py shared_log stop & logger=$!
         victim=$(eos status | sed -n "s/^node$NODE pid=\([0-9]*\).*/\1/p")
         python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py close_to_open $SEED stop > $ROOT/checked & checker=$!
         pause a; pause b
         sleep $((2 + SEED % 5)); kill -9 $victim; sleep $((1 + SEED % 11)); strike a; eos up; strike b; sleep 3
         strike a; strike b
-        touch stop; wait $checker; wait $logger; eos fs config 1 configstatus=rw; rm -r $A
+        touch stop; wait $checker; wait $logger; eos fs config $disk configstatus=rw; rm -r $A
         """;
 
     public static async Task<int> RunAsync(TimeSpan time, int seed)
