@@ -59,7 +59,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var wanted = Wanted.Read(request);
         await (
             node.IsDirectory
-                ? ChangeAsync(node, client, wanted)
+                ? ChangeAsync(node, request, wanted)
                 : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted))
         );
 
@@ -154,7 +154,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             }
         }
 
-        await ChangeAsync(node, client, Defer(file, client, wanted));
+        await ChangeAsync(node, request, Defer(file, client, wanted));
     }
 
     /// <summary>Leaves a wider mode and the access time to the commit of a new file, as `tar` sets them.</summary>
@@ -177,16 +177,18 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         };
     }
 
-    private async Task ChangeAsync(Node node, EosClient client, Wanted wanted)
+    private async Task ChangeAsync(Node node, FuseRequest request, Wanted wanted)
     {
         if (!node.IsRemoved)
-            await StoreAsync(node, client, wanted);
+            await StoreAsync(node, request, wanted);
         if (wanted.Over(node.Stored) is var changed && changed != node.Stored)
             parts.Nodes.Learn(node, changed, parts.Nodes.Tick());
     }
 
-    private async Task StoreAsync(Node node, EosClient client, Wanted wanted)
+    private async Task StoreAsync(Node node, FuseRequest request, Wanted wanted)
     {
+        var client = request.Caller;
+
         // what counts as a change, and which bits stay, follows from how it is now
         var isKnown = !node.IsDirectory && (node.Open?.Changes is not null || IsYoung());
         if (!isKnown && (node.IsDirectory ? wanted.Mode : null, wanted.Uid, wanted.Gid) is not (null, null, null))
@@ -195,16 +197,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var now = node.Stored.Attributes;
         var isLink = node.Stored.Kind == EntryKind.Link;
         if (wanted.Over(node.Stored).Attributes.Owner != now.Owner)
-            await AskAsync(
-                (head, path) =>
-                    new ChangeOwner(
-                        head,
-                        path,
-                        $"{parts.Nodes.Ids.StoredUid(wanted.Uid)}",
-                        $"{parts.Nodes.Ids.StoredGid(wanted.Gid)}",
-                        isLink
-                    )
-            );
+            await ChangeOwnerAsync(node, request, wanted);
         if (wanted.Mode is { } mode && !isLink)
         {
             var bits = (mode & Node.PermissionBits) | ((now.Mode & Inherits) == 0 ? NoInheritance : 0);
@@ -220,6 +213,25 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         bool IsYoung() => parts.Leases.YouthOf(node.Sighting?.Asked, client) is not null;
 
         Task AskAsync(Func<Head, string, IRequest> change) => parts.Finder.ChangeAsync(node, client, change);
+    }
+
+    private async Task ChangeOwnerAsync(Node node, FuseRequest request, Wanted wanted)
+    {
+        var (uid, gid) = ($"{parts.Nodes.Ids.StoredUid(wanted.Uid)}", $"{parts.Nodes.Ids.StoredGid(wanted.Gid)}");
+        try
+        {
+            await AskAsync(request.Caller);
+        }
+        catch (EosException refused)
+            when (refused.Why == Errno.NotPermitted && parts.Callers.InGroup(request, wanted.Gid) is { } member)
+        {
+            await AskAsync(member);
+        }
+
+        Task AskAsync(EosClient client) =>
+            parts.Finder.ChangeAsync(node, client, (head, path) =>
+                new ChangeOwner(head, path, uid, gid, node.Stored.Kind == EntryKind.Link)
+            );
     }
 
     /// <summary>`fuse_setattr_in`; null: it stays.</summary>

@@ -25,9 +25,7 @@ internal sealed class DirectoryRequests(MountParts parts)
     {
         var client = request.Caller;
         var directory = parts.Nodes[request.Node];
-        var first = await parts.Walker.InAsync([directory], request, () =>
-            parts.Listings.ReadAsync(directory, "", client)
-        );
+        var first = await parts.Walker.InAsync([directory], request, () => ReadFirstAsync(directory, client));
         while (!_listings.TryAdd(++_lastId, new OpenListing(client) { Opened = first }))
         {
             // the last worker has given that number
@@ -77,6 +75,21 @@ internal sealed class DirectoryRequests(MountParts parts)
                 [.. listing.Rows.Take((int)(offset - listing.First)).Select(row => row.Entry.Name)]
             );
         request.Answer(answer);
+    }
+
+    /// <returns>Null: the caller may open the directory, but lacks the search permission that a listing
+    /// needs.</returns>
+    private async Task<ListedPage?> ReadFirstAsync(Node directory, EosClient client)
+    {
+        try
+        {
+            return await parts.Listings.ReadAsync(directory, "", client);
+        }
+        catch (EosException denied) when (denied.Why == Errno.AccessDenied)
+        {
+            await parts.Finder.LocateAsync(directory, client, Api.MountProtocol.Rights.Read);
+            return null;
+        }
     }
 
     private void Note(ulong id, EosClient client, ulong first, ImmutableArray<string> names) =>

@@ -54,6 +54,13 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
         return client;
     }
 
+    /// <summary>The caller with one of its supplementary groups as the primary one, as after `newgrp`.</summary>
+    /// <returns>Null: the process is not in that group, or the mount does not vouch for its ids.</returns>
+    public EosClient? InGroup(FuseRequest request, uint? gid) =>
+        allowsOthers && isTrusted && gid is { } group && LoginOf(request.Caller).Own is null && IsIn(request.Pid, group)
+            ? ClientOf(new Login(request.Uid, group, Own: null, []))
+            : null;
+
     /// <summary>By which the next worker gets such a client.</summary>
     public Login LoginOf(EosClient client) =>
         _loginsOfClients.TryGetValue(client, out var login)
@@ -61,6 +68,19 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
             : throw new InvalidOperationException("no process has this client");
 
     public Task CloseUnusedAsync() => logins?.CloseUnusedAsync() ?? Task.CompletedTask;
+
+    private static bool IsIn(uint pid, uint gid)
+    {
+        try
+        {
+            return File.ReadLines($"/proc/{pid}/status")
+                .Any(line => line.Split() is ["Groups:", .. var groups] && groups.Contains($"{gid}"));
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private EosClient Choose(Login login)
     {

@@ -70,8 +70,17 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
 {
     protected override Task<IFinal> RunAsync(FoundEntry found) =>
         Task.FromResult(
-            (request.Needs == Rights.None ? null : Judge(found, request.Needs) ?? Recall(found)) ?? Describe(found)
+            (request.Needs == Rights.None ? null : Judge(found, NeedsFor(found)) ?? Recall(found)) ?? Describe(found)
         );
+
+    /// <summary>POSIX lets `r` without `x` open a directory. Its listing is checked when it is read.</summary>
+    private Rights NeedsFor(FoundEntry found) =>
+        found is FoundDirectory { Record: var directory }
+        && directory.IsPosix()
+        && Caller.Token is null
+        && (PosixRules.BitsOf(Caller, directory) & (Need.Read | Need.Enter)) == Need.Read
+            ? request.Needs & ~Rights.Read
+            : request.Needs;
 
     private IFinal? Recall(FoundEntry found) =>
         found is FoundFile file ? FileHolder.Recall(Op, file.Parent, file.Entry, Facts, Context) : null;

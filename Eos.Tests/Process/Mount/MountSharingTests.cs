@@ -65,6 +65,21 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             """
         );
 
+    [FuseFact("setpriv")]
+    public Task In_a_posix_tree_supplementary_groups_allow_chgrp_and_read_permission_opens_a_directory() =>
+        eos.RunAsync(
+            """
+            eos mkdir $E/p; eos attr set sys.permissions=posix $E/p; eos chmod 777 $E/p; cd $A/p
+            member() { setpriv --reuid 4001 --regid 4001 --groups 4002,4003 "$@"; }
+            member sh -ec 'echo text > f; chmod 6555 f; chgrp 4003 f; mkdir -m 600 d; mkdir -m 300 closed'
+            fails 'not permitted' member chgrp 4004 f; fails 'not permitted' member chown 4002:4002 f
+            as 4005 touch other; fails 'not permitted' member chgrp 4002 other
+            is "4001 4003 555" "$(stat -c '%u %g %a' $B/p/f)"
+            member sh -c 'exec < d'; fails 'Permission denied' member sh -c 'exec < closed'
+            touch d/inside; fails 'Permission denied' member stat d/inside
+            """
+        );
+
     [FuseFact("fallocate")]
     public Task Any_bytes_are_a_name_and_fallocate_sets_the_length() =>
         eos.RunAsync(
