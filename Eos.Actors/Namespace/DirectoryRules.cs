@@ -53,7 +53,7 @@ public static class DirectoryRules
             return c.Decide(s, facts);
         // a directory that is gone still answers for the files that were removed from it
         if (c is IDetachedCommand)
-            return s.Life == Life.Unborn ? Unborn(c) : c.Decide(s, facts);
+            return s.Life == Life.Unborn ? Unborn(c) : MoveRules.AwaitNames(s, c, facts) ?? c.Decide(s, facts);
         if (AnswerRepeated(s, c) is { } answered)
             return answered;
         if (c is Begin or Bury)

@@ -28,6 +28,8 @@ internal static class OpenStateProtocol
         /// <inheritdoc cref="HoldProtocol.HoldFile.HasChanges"/>
         public bool HasChanges { get; init; }
 
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenStateRules.Hold(directory, this, facts);
     }
 

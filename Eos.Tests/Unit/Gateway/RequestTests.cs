@@ -46,7 +46,7 @@ public class RequestTests
             .Order(StringComparer.Ordinal);
         Assert.Equal(
             "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Close Convert DropStripe FileInfo "
-                + "Find GetLock Leases Link "
+                + "Find GetLock HoldFile Leases Link "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
                 + "OpenWrite Prepare Rename RenameWithSymlink RenewOpen Reopen "
                 + "Rm RmDir RmTree SetLayout SetLock Stat Statvfs Symlink Tag Touch "
