@@ -252,7 +252,7 @@ public static class FilesystemProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Labelled(FsId Fs, string Uuid) : IEvent;
 
-    /// <summary>A master with this token has given an order; masters with lower ones are over.</summary>
+    /// <summary>A master with this token has ordered a sweep.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MasterObeyed(ulong Token) : IEvent;
 

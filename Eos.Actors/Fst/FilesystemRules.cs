@@ -202,12 +202,13 @@ public static class FilesystemRules
             Broken = DamageRules.Reported(s, ReplicaFault.Broken),
         };
 
-    /// <summary>Only the newest master is obeyed; the sweep runs once in a run of the actor.</summary>
+    /// <summary>
+    /// The sweep runs once in a run of the actor, on the order of any master: a store that was rolled back or restored
+    /// twice repeats its tokens, and only directories decide what a sweep deletes.
+    /// </summary>
     private static FilesystemStep OnSweepOrdered(FilesystemState s, FstProtocol.OrderSweep x)
     {
-        // Two restores of one backup repeat their tokens, so a lower one need not be that of an older master.
-        var isStale = x.Token < s.Memory.Token && x.Token < Kv.GroupRestore.Gap;
-        if (isStale || !s.Booted || s.Swept)
+        if (!s.Booted || s.Swept)
             return FilesystemStep.To(s);
         var next = s with { Swept = true };
         return x.Token > s.Memory.Token

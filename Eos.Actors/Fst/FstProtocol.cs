@@ -185,8 +185,7 @@ public static partial class FstProtocol
     }
 
     /// <summary>
-    /// Look for what earlier runs left, once in each run. <paramref name="Token"/> is that of the master's lease: a
-    /// filesystem obeys the highest that it has seen.
+    /// Look for what earlier runs left, once in each run. <paramref name="Token"/> is that of the master's lease.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderSweep(FsId Fs, ulong Token) : IOrder;

@@ -39,21 +39,21 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_filesystem_sweeps_once_in_a_run_and_on_the_order_of_the_newest_master_only()
+    public void A_filesystem_sweeps_once_in_a_run()
     {
         var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1"), new MasterObeyed(7)]);
         Assert.Empty(c.Take(new FstProtocol.OrderSweep(new FsId(1), 9))); // it has not started yet
         c.Take(new Attached(default, null));
-        Assert.Empty(c.Take(new FstProtocol.OrderSweep(new FsId(1), 6)));
         Assert.Contains(c.Take(new FstProtocol.OrderSweep(new FsId(1), 8)), e => e is FilesystemEffect.Sweep);
         Assert.Equal(new MasterObeyed(8), Assert.Single(c.Stored));
         Assert.Empty(c.Take(new FstProtocol.OrderSweep(new FsId(1), 9)));
     }
 
-    [Fact]
-    public void A_filesystem_sweeps_after_a_second_restore_whose_tokens_are_lower_than_those_of_the_first()
+    [Theory]
+    [InlineData(0ul)]
+    [InlineData(Eos.Kv.GroupRestore.Gap)]
+    public void A_filesystem_sweeps_after_a_rollback_or_second_restore_that_repeats_lower_tokens(ulong gap)
     {
-        var gap = Eos.Kv.GroupRestore.Gap;
         var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1"), new MasterObeyed(gap + 7)]);
         c.Take(new Attached(default, null));
 
