@@ -21,7 +21,7 @@ internal static class NodeShards
         int shards,
         IActorRef views,
         AwakeDirectories awake,
-        Action<DirectoryId> changed,
+        Func<DirectoryId, Task> changed,
         Func<int> format,
         IClock clock
     )

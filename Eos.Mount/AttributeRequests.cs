@@ -140,7 +140,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if ((wanted.Mode & Api.SetIds.Both) > 0) // a later commit would clear them
             await file.CommitAsync();
 
-        if (wanted.Modified is { } modified && file.Changes is { } changes && !node.IsRemoved)
+        if (wanted.Modified is { } modified && file.Changes is { } changes)
         {
             // as `tar` and `cp -p` do it: the commit takes the owner's time along
             if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)

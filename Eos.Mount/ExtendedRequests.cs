@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Unicode;
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
@@ -10,8 +11,7 @@ namespace Eos.Mount;
 /// <summary>Extended attributes: `user.*` and `sys.*` of the instance, and `eos.*`, which say what a file is.</summary>
 internal sealed class ExtendedRequests(MountParts parts)
 {
-    /// <summary>The instance stores text. Other values are written in Base64 behind this, as EOS does.</summary>
-    private const string Encoded = "base64:";
+    private const string Encoded = AttributeRules.BinaryPrefix;
 
     private const uint OnlyNew = 1,
         OnlyOld = 2;
@@ -22,7 +22,7 @@ internal sealed class ExtendedRequests(MountParts parts)
     public async Task GetAsync(FuseRequest request)
     {
         var room = request.U32();
-        var key = request.Skip(4).Name();
+        var key = NameBytes.ToKey(request.Skip(4).Name());
         if (AclAttributes.KeyOf(key) is { } stored)
         {
             Answer(request, room, AclAttributes.Encode(await FindAclAsync(request, stored) ?? throw Missing(key)));
@@ -43,14 +43,14 @@ internal sealed class ExtendedRequests(MountParts parts)
                 || (key.StartsWith("user.", StringComparison.Ordinal) && !ObjectAttributes.IsBucketSetting(key))
             )
             .Select(key => AclAttributes.NameOf(key) ?? key);
-        Answer(request, request.U32(), [.. keys.SelectMany(key => NameBytes.ToBytes(key + '\0'))]);
+        Answer(request, request.U32(), [.. keys.SelectMany(key => NameBytes.ToBytes(NameBytes.FromKey(key) + '\0'))]);
     }
 
     public async Task SetAsync(FuseRequest request)
     {
         var size = (int)request.U32();
         var flags = request.U32();
-        var key = request.Name();
+        var key = NameBytes.ToKey(request.Name());
         var bytes = request.Take(size);
         var value = Encode(bytes.Span);
         if (AclAttributes.KeyOf(key) is { } stored)
@@ -82,7 +82,7 @@ internal sealed class ExtendedRequests(MountParts parts)
 
     public async Task RemoveAsync(FuseRequest request)
     {
-        var name = request.Name();
+        var name = NameBytes.ToKey(request.Name());
         var key = AclAttributes.KeyOf(name) ?? name;
         if (key != name && await FindAclAsync(request, key) is null)
             return;

@@ -15,11 +15,20 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         KeepsSize = 1,
         IsOfPageCache = 1,
         IsOfFlock = 1,
+        SeekData = 3,
         ReadLock = 0,
         WriteLock = 1,
         NoLock = 2;
 
     private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>
+    /// The kernel ends a `flock` only after `close` has returned, so another mount's may be about to end.
+    /// </summary>
+    private static readonly TimeSpan ClosingLockPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>ENXIO.</summary>
+    private const Errno BeyondData = (Errno)6;
 
     public async Task OpenAsync(FuseRequest request)
     {
@@ -45,11 +54,15 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         try
         {
             using var turn = await handle.File.Turns.TakeAsync();
-            var keepsCache = made is null && await CheckAsync(handle, flags);
+            var isLeased = made is null && !node.IsRemoved && await parts.LeasedOpens.TryOpenAsync(handle);
+            var (asked, path) = (parts.Leases.Ask(handle.Client), isLeased ? null : NodeTable.PathOf(node));
+            var keepsCache = isLeased ? await RefreshAsync(handle) : made is null && await CheckAsync(handle, flags);
             if (made is HoldProtocol.FileHeld held)
                 handle.File.Hold.Accept(handle.Client, held);
-            else if (!node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
+            else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
                 await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
+            if (made is null && path is not null && path == NodeTable.PathOf(node))
+                parts.LeasedOpens.Note(handle, asked);
             if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
                 await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
             files.Note(handle);
@@ -114,8 +127,25 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         if (file.Changes is { AreAppends: true })
             await file.CommitAsync();
         await file.AdmitAsync(handle.Client, end, 0);
-        if (mode != KeepsSize && end > file.Length)
-            await file.TruncateAsync(handle.Client, end, mayWait: true);
+        if (mode != KeepsSize)
+            await file.ExtendAsync(handle.Client, end);
+    }
+
+    /// <summary>`SEEK_DATA` and `SEEK_HOLE`.</summary>
+    public Task SeekAsync(FuseRequest request)
+    {
+        var attributes = files[request.U64()].File.Node.Attributes;
+        var (offset, size, seeksData) = ((long)request.U64(), (long)attributes.Size, request.U32() == SeekData);
+        var hole = Holes.Parse(attributes.Holes).FirstOrDefault(hole => hole.End > offset, (Start: size, End: size));
+        var found =
+            !seeksData ? Math.Max(offset, hole.Start)
+            : offset < hole.Start ? offset
+            : hole.End;
+        if (offset < 0 || offset >= size || (seeksData && found >= size))
+            request.Refuse(BeyondData);
+        else
+            request.Answer(new FuseAnswer().U64((ulong)found));
+        return Task.CompletedTask;
     }
 
     /// <summary>`close`, also of a copy of the descriptor.</summary>
@@ -164,14 +194,15 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             pause *= pause < LongestLockPause ? 1.5 : 1
         )
         {
-            if (request.Opcode == Opcode.SetLock)
+            var mayEnd = wanted.Range.IsOfFlock && pause < ClosingLockPause && locks.FindLocalConflict(wanted) is null;
+            if (request.Opcode == Opcode.SetLock && !mayEnd)
                 throw new EosException(Errno.TryAgain, "it is locked");
 
             // `flock` gives up the old lock first, or two who have shared one would wait for each other
-            if (wanted.Range.IsOfFlock)
+            if (wanted.Range.IsOfFlock && request.Opcode != Opcode.SetLock)
                 await locks.ReleaseAsync(wanted);
             await Task.Delay(pause);
-            if (request.IsInterrupted)
+            if (request.IsInterrupted && request.Opcode != Opcode.SetLock)
                 throw new EosException(Errno.Interrupted, "the caller has got a signal");
         }
 
@@ -209,7 +240,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         }
     }
 
-    /// <summary>Asks the instance at each open, so that a program sees all that was closed before.</summary>
+    /// <summary>Asks the instance, so that a program sees all that was closed before.</summary>
     /// <returns>Whether the bytes that the kernel has are still good.</returns>
     private async Task<bool> CheckAsync(Handle handle, OpenFlags flags)
     {

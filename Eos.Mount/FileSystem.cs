@@ -20,6 +20,7 @@ internal sealed class FileSystem
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
         var names = new NameRequests(parts, _files, opens);
+        var removals = new RemovalRequests(parts, _files);
         var attributes = new AttributeRequests(parts, _files);
         var extended = new ExtendedRequests(parts);
         var directories = new DirectoryRequests(parts);
@@ -31,10 +32,11 @@ internal sealed class FileSystem
             [Opcode.MakeSymbolicLink] = names.MakeSymbolicLinkAsync,
             [Opcode.Link] = names.LinkAsync,
             [Opcode.Create] = names.CreateAsync,
-            [Opcode.Unlink] = names.UnlinkAsync,
-            [Opcode.RemoveDirectory] = names.RemoveDirectoryAsync,
-            [Opcode.Rename] = names.RenameAsync,
-            [Opcode.RenameWithFlags] = names.RenameAsync,
+            [Opcode.CreateUnnamed] = names.CreateUnnamedAsync,
+            [Opcode.Unlink] = removals.UnlinkAsync,
+            [Opcode.RemoveDirectory] = removals.RemoveDirectoryAsync,
+            [Opcode.Rename] = removals.RenameAsync,
+            [Opcode.RenameWithFlags] = removals.RenameAsync,
             [Opcode.GetAttributes] = attributes.GetAsync,
             [Opcode.SetAttributes] = attributes.SetAsync,
             [Opcode.Access] = attributes.AccessAsync,
@@ -51,6 +53,7 @@ internal sealed class FileSystem
             [Opcode.Read] = opens.ReadAsync,
             [Opcode.Write] = opens.WriteAsync,
             [Opcode.Allocate] = opens.AllocateAsync,
+            [Opcode.Seek] = opens.SeekAsync,
             [Opcode.Flush] = opens.FlushAsync,
             [Opcode.Sync] = opens.SyncAsync,
             [Opcode.Release] = opens.ReleaseAsync,
@@ -68,6 +71,9 @@ internal sealed class FileSystem
         if (_parts.Unanswered.TakeOver() is > 0 and var failed)
             _parts.Log($"{failed} calls have failed with the last worker: this kernel does not repeat them");
     }
+
+    /// <inheritdoc cref="OpenFiles.ReportOpensAsync"/>
+    public Task ReportOpensAsync() => _files.ReportOpensAsync();
 
     public Task AwaitWorkAsync() => Task.WhenAll(_work);
 
@@ -128,6 +134,7 @@ internal sealed class FileSystem
                 or Opcode.Read
                 or Opcode.Write
                 or Opcode.Allocate
+                or Opcode.Seek
                 or Opcode.Flush
                 or Opcode.Sync
                 or Opcode.Release

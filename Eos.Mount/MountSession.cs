@@ -103,7 +103,8 @@ internal sealed class MountSession(
     private async Task ServeAsync(MountParts parts, FileSystem system, Task toldToLeave)
     {
         var evicted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var renewals = new LeaseRenewals(parts, reason => evicted.TrySetResult(reason));
+        var renewals = new LeaseRenewals(parts, system.ReportOpensAsync, reason => evicted.TrySetResult(reason));
+        parts.Leases.Hurry = () => _ = renewals.RenewAsync();
         var receiving = OnOwnThread(ReceiveAll);
         await using var timer = new Timer(_ => _loop.Tasks.StartNew(Tick), null, 0, 250);
 

@@ -5,11 +5,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Looking up, making, removing and renaming names. Each is stored when it is answered.</summary>
+/// <summary>Looking up and making names. Each is stored when it is answered.</summary>
 internal sealed class NameRequests(MountParts parts, OpenFiles files, FileRequests opens)
 {
-    private const uint NoReplace = 1;
-
     private NodeTable Nodes => parts.Nodes;
 
     public async Task LookupAsync(FuseRequest request)
@@ -63,6 +61,13 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
 
         var client = request.Caller;
+        if (file.IsUnnamed)
+        {
+            await files.UseAsync(file, client, open => NameAsync(request, name, open));
+            AnswerEntry(request, file, TimeSpan.Zero);
+            return;
+        }
+
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
@@ -103,6 +108,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
         // what a later look finds may be another's file, so it is opened by the rights to that
         var isNew = made is not null;
+        made?.Node.CreatedAs = name;
         var node = made?.Node ?? await LookAsync(request, name);
         try
         {
@@ -125,61 +131,55 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
     }
 
-    public Task UnlinkAsync(FuseRequest request)
+    /// <summary>O_TMPFILE. The file lies in the spool until it is linked.</summary>
+    public async Task CreateUnnamedAsync(FuseRequest request)
     {
-        var parent = Nodes[request.Node];
-        var name = request.Name();
-        return RemovingAsync(request, parent, name, async () =>
-        {
-            await ChangeAsync(request, name, (head, path) => new RemoveFile(head, path));
-            Nodes.Remove(parent, name);
-        });
-    }
-
-    public async Task RemoveDirectoryAsync(FuseRequest request)
-    {
-        var name = request.Name();
-        await ChangeAsync(request, name, (head, path) => new RemoveDirectory(head, path) { IsRecycled = true });
-        Nodes.Remove(Nodes[request.Node], name);
-    }
-
-    public async Task RenameAsync(FuseRequest request)
-    {
-        var target = Nodes[request.U64()];
-        var flags = request.Opcode == Opcode.RenameWithFlags ? (uint)request.U64() : 0;
-        var from = (Parent: Nodes[request.Node], Name: request.Name());
-        var to = (Parent: target, Name: request.Name());
-        if (flags is not (0 or NoReplace))
-            throw new EosException(Errno.Invalid, "two names can't be exchanged");
-
-        // whoever finds the file under its new name must find its bytes
-        var client = request.Caller;
-        if (Nodes.Find(from.Parent, from.Name) is { Open: not null } written)
-            await files.UseAsync(written, client, open => open.CommitAsync());
-
-        await RemovingAsync(request, to.Parent, to.Name, () =>
-            parts.Walker.InAsync([from.Parent, to.Parent], request, TryAsync)
+        var flags = (OpenFlags)request.U32();
+        var mode = request.U32() & ~request.U32() & Node.PermissionBits;
+        await ProcessLogin.RequireNoSecretAsync(request.Pid);
+        await parts.Finder.LocateAsync(Nodes[request.Node], request.Caller, Rights.Write | Rights.Enter);
+        var node = Nodes.AddUnnamed(
+            new(mode, new(request.Uid, request.Gid), Api.Times.At(SystemClock.Instance.Now), false)
         );
 
-        async Task<IFinal> TryAsync()
+        // The kernel takes the link away.
+        var answer = new FuseAnswer().Entry(node.Id, node.Attributes with { Links = 1 }, TimeSpan.Zero);
+        await opens.OpenAsync(request, node, flags, answer, new Done(default));
+    }
+
+    /// <summary>Stores a file of O_TMPFILE. Whoever opens the new name waits for its bytes.</summary>
+    private async Task NameAsync(FuseRequest request, string name, OpenFile file)
+    {
+        var (node, client, unnamed) = (file.Node, request.Caller, file.Node.Stored);
+        var (mode, owner, _, _) = unnamed.Attributes;
+        var made = await ChangeAsync(
+            request,
+            name,
+            (head, path) => NewFile(head, path, mode | unnamed.SetIds, 0) with { Opens = Rights.Read | Rights.Write },
+            node
+        ) ?? throw NodeTable.Gone();
+        try
         {
-            var source = Address.In(from.Parent, from.Name);
-            var destination = Address.In(to.Parent, to.Name);
-            var rename = parts.Unanswered.AskOnceAsync(request, head => new Rename(
-                destination.On(source.On(head)),
-                source.Path,
-                destination.Path,
-                Overwrite: flags == 0
-            )
-            {
-                IsExact = true,
-            });
-            var renaming = parts.Leases.ChangingAsync(
-                from.Parent,
-                Nodes.RenameAsync(rename, from, to, parts.Unanswered.WasSent(request))
+            if (made.Answer is HoldProtocol.FileHeld held)
+                file.Hold.Accept(client, held);
+            await file.CommitAsync();
+            var (uid, gid) = (
+                owner.Uid == request.Uid ? null : Nodes.Ids.StoredUid(owner.Uid),
+                owner.Gid == request.Gid ? null : Nodes.Ids.StoredGid(owner.Gid)
             );
-            await parts.Leases.ChangingAsync(to.Parent, renaming);
-            return await rename;
+            if ((uid ?? gid) is not null)
+                await parts.Finder.ChangeAsync(node, client, (head, path) =>
+                    new ChangeOwner(head, path, $"{uid}", $"{gid}", false)
+                );
+        }
+        catch (EosException)
+        {
+            Nodes.Forget(node.Id, 1);
+            await parts.Finder.ChangeAsync(node, client, (head, path) => new RemoveFile(head, path));
+            Nodes.Remove(Nodes[request.Node], name);
+            if (file.Changes is not null)
+                Nodes.Learn(node, unnamed, Nodes.Tick());
+            throw;
         }
     }
 
@@ -212,6 +212,11 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             (node, life) = (Nodes.Add(parent, name, entry, asked.AskedAt), rest);
             parts.Leases.Note(node, asked);
         }
+        else if (parts.Listings.IsMissing(parent, name, request.Caller))
+        {
+            request.Refuse(Errno.NoEntry);
+            return true;
+        }
         else
         {
             return false;
@@ -219,38 +224,6 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
         AnswerEntry(request, node, life);
         return true;
-    }
-
-    /// <summary>Takes a name from a file in such a way that programs which have it open can go on.</summary>
-    private Task RemovingAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
-    {
-        if (Nodes.Find(parent, name) is not { IsDirectory: false } node || parts.Unanswered.WasSent(request))
-            return remove();
-
-        var client = request.Caller;
-        return files.UseAsync(node, client, async file =>
-        {
-            if (
-                file.Users > 1
-                && await parts.Finder.HasNameAsync(node, parent, name, client)
-                && node.Stored.OtherLinks == 0
-            )
-                await KeepBytesAsync(file);
-            await remove();
-        });
-    }
-
-    /// <summary>A file that can't be read can still be removed.</summary>
-    private async Task KeepBytesAsync(OpenFile file)
-    {
-        try
-        {
-            await file.KeepBytesAsync();
-        }
-        catch (Exception failure) when (failure is EosException or IOException)
-        {
-            parts.Log($"{NodeTable.PathOf(file.Node)}: programs that have it open lose it: {failure.Message}");
-        }
     }
 
     private Task MakeLinkAsync(FuseRequest request, string name, string target)
@@ -265,27 +238,26 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     private async Task MakeAsync(FuseRequest request, string name, Func<Head, string, IRequest> make)
     {
         var node = (await ChangeAsync(request, name, make))?.Node ?? await LookAsync(request, name);
+        node.CreatedAs = name;
         AnswerEntry(request, node, parts.Options.Cache);
     }
 
+    /// <param name="unnamed">The node that stands for what is made; null: a new one does.</param>
     /// <returns>What was made, if the answer describes it.</returns>
     private async Task<(Node Node, IFinal Answer)?> ChangeAsync(
         FuseRequest request,
         string name,
-        Func<Head, string, IRequest> change
+        Func<Head, string, IRequest> change,
+        Node? unnamed = null
     )
     {
         var parent = Nodes[request.Node];
-        var asking = parts.Walker.InAsync([parent], request, () =>
-        {
-            var at = Address.In(parent, name);
-            return parts.Unanswered.AskOnceAsync(request, head => change(at.On(head), at.Path));
-        });
-        await parts.Leases.ChangingAsync(parent, asking);
-        var answer = await asking;
+        var answer = await parts.ChangeNameAsync(request, name, change);
         if (((answer as Status)?.Entry ?? (answer as HoldProtocol.FileHeld)?.Entry) is not { } made)
             return null;
 
+        if (unnamed is not null)
+            Nodes.Learn(unnamed, made, Nodes.Tick());
         var node = Nodes.Add(parent, name, made, Nodes.Tick());
         parts.Leases.NoteOwn(node, request.Caller);
         return (node, answer);
@@ -307,7 +279,9 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         {
             var asked = parts.Leases.Ask(request.Caller);
             var known = Nodes.Find(parent, name);
-            var found = await parts.Walker.LookUpAsync(parent, name, request);
+            var found = await parts.Walker.LookUpAsync(parent, name, request, () =>
+                parts.Listings.NoteMissing(parent, name, asked)
+            );
 
             // the kernel checks its names while others remove them: an answer from before must not bring one back
             if (known is not null && Nodes.Find(parent, name) != known)

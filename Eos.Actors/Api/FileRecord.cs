@@ -88,6 +88,9 @@ public sealed record FileRecord(
     /// <inheritdoc cref="AppendMarks"/>
     internal string Appends { get; init; } = "";
 
+    /// <inheritdoc cref="Api.Holes"/>
+    internal string Holes { get; init; } = "";
+
     /// <summary>Null: no mount has it open.</summary>
     internal OpenState? Opened { get; init; }
 

@@ -70,6 +70,7 @@ public static class RecordShapes
             w.UInt(33, v.Special.Device);
             w.UInt(40, v.SetIds);
             w.Text(41, v.Appends);
+            w.Text(43, v.Holes);
             w.Part(42, OpenState.Codec, v.Opened);
         },
         r => new FileRecord(
@@ -89,6 +90,7 @@ public static class RecordShapes
             Special = new SpecialFile(r.UInt32(32), r.UInt32(33)),
             SetIds = r.UInt32(40),
             Appends = r.Text(41),
+            Holes = r.Text(43),
             Opened = r.OptionalPart(42, OpenState.Codec),
         }
     );

@@ -73,6 +73,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _hostNames = new(MaxSessions, host => HostNames.ResolveAsync(host).PipeTo(Self));
         _toMake = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
 
+        Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.Keeper.Forward); // it must not use up a worker
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
         Receive<IRequest>(_ => { }); // not ready: the client repeats
         Receive<GatewaySignals.RunForService>(RunForService);
@@ -100,6 +101,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Volatile.Write(ref _view, _view.AtLeast(ViewConfiguration.Parse(p.State)));
             _vid = VidBook.Parse(p.State.Section(VidBook.Section));
             _access = AccessBook.Parse(p.State);
+            _ = parts.Mounts.NoteConfigurationChange();
             Volatile.Write(ref _users, _users?.With(AccountTable.Of(p.State)));
             foreach (var (counter, (stock, _)) in _numbers)
                 stock.Reserved = ReservedIds.FindHighest(p.State, counter);

@@ -72,7 +72,7 @@ public sealed record GatewayParts(
     /// <summary>Directories of this node that are awake.</summary>
     public AwakeDirectories Awake { get; init; } = new();
 
-    internal Mounts.MountCounts Mounts { get; init; } = new();
+    internal Mounts.MountServices Mounts { get; init; } = new(ActorRefs.Nobody, new(BootClock.Instance), new());
 
     /// <summary>For timeouts: it never jumps.</summary>
     public IClock SteadyClock { get; init; } = BootClock.Instance;

@@ -58,8 +58,18 @@ internal sealed partial class RequestWorker : IOperationContext
     public Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request) =>
         AskOtherAsync<MasterProtocol.IReply>(_parts.Master, request);
 
-    public Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request) =>
-        AskOtherAsync<InstanceProtocol.IReply>(_parts.Instance, request);
+    public async Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request)
+    {
+        var reply = await AskOtherAsync<InstanceProtocol.IReply>(_parts.Instance, request);
+        if (
+            reply is not InstanceProtocol.Changed
+            || _parts.Mounts.NoteConfigurationChange() is not { IsCompleted: false } recall
+        )
+            return reply;
+
+        _ = recall.PipeTo(Self, success: () => reply);
+        return await ReceiveAsync<InstanceProtocol.IReply>(again => ReferenceEquals(again, reply));
+    }
 
     public async Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order)
     {

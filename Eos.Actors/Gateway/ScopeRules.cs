@@ -27,7 +27,7 @@ internal static class ScopeRules
             Stat or MountProtocol.Look => (request, Needing(Activities.ReadMetadata, opensWay: true)),
             Inform or ReadAttributes or ReadAcl or MountProtocol.AskRoom => (request, Needing(Activities.ReadMetadata)),
             List or Find => (request, Needing(Activities.List)),
-            OpenRead or HandleProtocol.ReadHeld => (request, Needing(Activities.Download)),
+            OpenRead or HandleProtocol.ReadHeld or PrefetchProtocol.Prefetch => (request, Needing(Activities.Download)),
             MountProtocol.HoldLocks or MountProtocol.ReadLocks => (request, Needing(Activities.Download)),
             HoldProtocol.HoldFile x when x.Needs.HasFlag(MountProtocol.Rights.Write) => (
                 request,

@@ -232,7 +232,10 @@ public static class Mapping
         return new Mapped(
             role with
             {
-                Caller = role.Caller with { IsSudoer = who.Caller.Token is null && IsSudoer(role, book) },
+                Caller = Allowed(role, book).Caller with
+                {
+                    IsSudoer = who.Caller.Token is null && IsSudoer(role, book),
+                },
                 IsRoleOfUser = who.Uid != 0,
                 Principal = who.Principal ?? who,
             },

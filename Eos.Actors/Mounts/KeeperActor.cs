@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
+using Eos.Api;
+using Eos.Gateway;
 using Eos.Kernel;
 using static Eos.Mounts.KeeperProtocol;
 
@@ -8,46 +10,72 @@ namespace Eos.Mounts;
 
 /// <summary>
 /// Keeps the leases of the mounts that use this node. While there are some, it asks all nodes which directories have
-/// changed. So directories know nothing of leases, sleep as ever, and no change waits for a mount.
+/// changed, and registers the leases at their <see cref="RecallGate"/>. So directories store nothing of leases.
 /// </summary>
 internal sealed class KeeperActor : ReceiveActor, IWithTimers
 {
     /// <summary>Bytes of the rows in one answer to an administrator.</summary>
     private const int MaxListed = 100_000;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150),
+        MaxRegistration = TimeSpan.FromMilliseconds(500),
+        MaxAwaiting = TimeSpan.FromSeconds(1);
 
     private readonly string _self;
-    private readonly ChangeLog _log;
+
     private readonly MountCounts _counts;
     private readonly Func<IEnumerable<Address>> _nodes;
     private readonly IClock _clock;
     private readonly LeaseBook _book = new();
 
-    /// <summary>The last answer of each node that has directories; null: none has come.</summary>
-    private readonly Dictionary<string, Changes?> _sources = [];
+    private readonly Dictionary<string, ChangeSource> _sources = [];
+
+    /// <summary>Renewals that wait until all nodes know their leases.</summary>
+    private readonly List<(Grant Grant, IActorRef Asker, Instant Since)> _registering = [];
+
+    /// <summary>Mounts that wait for a recall.</summary>
+    private readonly Dictionary<ulong, (OpId Op, IActorRef Asker, Instant Since)> _awaiting = [];
+
+    /// <summary>When all nodes were asked last.</summary>
+    private Instant _askedAt;
+
+    private bool _isAskingDue;
 
     /// <param name="nodes">All members that have directories, also those that can't be reached.</param>
     /// <param name="clock">One that never jumps.</param>
-    public KeeperActor(Address self, ChangeLog log, MountCounts counts, Func<IEnumerable<Address>> nodes, IClock clock)
+    public KeeperActor(
+        Address self,
+        RecallGate gate,
+        MountCounts counts,
+        Func<IEnumerable<Address>> nodes,
+        IClock clock
+    )
     {
-        (_self, _log, _counts, _nodes, _clock) = (NameOf(self), log, counts, nodes, clock);
+        (_self, _counts, _nodes, _clock) = (NameOf(self), counts, nodes, clock);
         Receive<Grant>(Renew);
-        Receive<Tick>(_ => AskNodes());
-        Receive<AskChanges>(Answer);
+        Receive<LeaseProtocol.AwaitRecall>(Await);
+        Receive<Tick>(_ => HandleTick());
+        Receive<AskNow>(_ => AskNodes());
+        Receive<AskChanges>(question => Sender.Tell(gate.Answer(_self, question, Sender)));
         Receive<Changes>(Learn);
         Receive<Order>(CarryOut);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>All changes up to then are counted; null: some node has not answered yet.</summary>
+    private Instant? KnownAt =>
+        _sources.Values.All(source => source.Last is not null)
+            ? _sources.Values.Min(source => source.Last?.Sent)
+            : null;
+
     public static Props Props(
         Address self,
-        ChangeLog log,
+        RecallGate gate,
         MountCounts counts,
         Func<IEnumerable<Address>> nodes,
         IClock clock
-    ) => Akka.Actor.Props.Create(() => new KeeperActor(self, log, counts, nodes, clock));
+    ) => Akka.Actor.Props.Create(() => new KeeperActor(self, gate, counts, nodes, clock));
 
     private static string NameOf(Address node) => $"{node.Host}:{node.Port}";
 
@@ -55,52 +83,87 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
     {
         if (!Timers.IsTimerActive(nameof(Tick)))
             Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TimeSpan.Zero, Interval);
-        var isKnown = _sources.Count > 0 && !_sources.ContainsValue(null);
-        var knownAt = isKnown ? _sources.Values.Min(last => last!.Sent) : default(Instant?);
-        Sender.Tell(new Granted(_self, _book.Renew(grant.Renewal, grant.Uid, grant.Host, _clock.Now, knownAt)));
+        _book.Receive(grant.Renewal, grant.Uid, _clock.Now);
+        _registering.Add((grant, Sender, _clock.Now));
+        _isAskingDue |= !IsReady(grant);
+        Advance();
     }
 
-    private void AskNodes()
+    private bool IsReady(Grant grant) => !grant.Renewal.Binds || _book.IsRegistered(grant.Renewal.Mount, grant.Uid);
+
+    private void Await(LeaseProtocol.AwaitRecall request)
+    {
+        var op = request.Head.Op;
+        if (_awaiting.TryGetValue(request.Mount, out var earlier) || _awaiting.Count < 2 * _book.Mounts.Count)
+            _awaiting[request.Mount] = (op, Sender, earlier.Op == op ? earlier.Since : _clock.Now);
+        else
+            Sender.Tell(NoRecall(op));
+        Advance();
+    }
+
+    private static GatewayProtocol.Refused NoRecall(OpId op) => new(op, Errno.TimedOut, "no lease was recalled");
+
+    private void HandleTick()
     {
         var now = _clock.Now;
         _book.ForgetSilent(now);
         _book.Count(_counts, now);
+        foreach (var (mount, waiting) in _awaiting)
+            if ((now - waiting.Since > MaxAwaiting || _book.Mounts.Count == 0) && _awaiting.Remove(mount))
+                waiting.Asker.Tell(NoRecall(waiting.Op));
         if (_book.Mounts.Count == 0)
             Timers.Cancel(nameof(Tick));
         var nodes = _book.Mounts.Count > 0 ? _nodes().Distinct().ToList() : [];
         foreach (var gone in _sources.Keys.Except(nodes.Select(NameOf)).ToList())
         {
             _sources.Remove(gone);
-            _book.DropAll(); // its last changes are not known
+            _book.DropAll(now); // its last changes are not known
         }
 
-        foreach (var node in nodes)
+        foreach (var node in nodes.Where(node => !_sources.ContainsKey(NameOf(node))))
         {
-            _sources.TryAdd(NameOf(node), null);
-            var last = _sources[NameOf(node)];
-            Context
-                .ActorSelection($"{node}/user/{Self.Path.Name}")
-                .Tell(new AskChanges(last?.Log ?? 0, last?.Count ?? 0, now));
+            var keeper = Context.ActorSelection($"{node}/user/{Self.Path.Name}");
+            _sources[NameOf(node)] = new ChangeSource(question => keeper.Tell(question, Self));
         }
+
+        AskNodes();
+        Advance();
     }
 
-    private void Answer(AskChanges question)
+    private void AskNodes()
     {
-        var (count, directories) = _log.After(question.Seen);
-        var whole = question.Log == _log.Id ? directories : null;
-        Sender.Tell(new Changes(_self, question.Sent, _log.Id, count, whole is not null, whole ?? []));
+        (_askedAt, _isAskingDue) = (_clock.Now, false);
+        foreach (var source in _sources.Values)
+            source.Ask(_book, _askedAt);
     }
 
     private void Learn(Changes changes)
     {
-        if (!_sources.TryGetValue(changes.Node, out var last) || changes.Sent <= last?.Sent)
-            return;
+        _sources.GetValueOrDefault(changes.Node)?.Learn(changes, _book, _clock.Now);
+        Advance();
+    }
 
-        _sources[changes.Node] = changes;
-        if (!changes.IsWhole || changes.Log != last?.Log)
-            _book.DropAll();
-        foreach (var directory in changes.Directories)
-            _book.NoteChange(directory);
+    /// <summary>Answers whoever need not wait any longer.</summary>
+    private void Advance()
+    {
+        var (now, knownAt) = (_clock.Now, KnownAt);
+        _book.Registered = _sources.Values.Min(source => (ulong?)source.RegisteredOf(_book)) ?? 0;
+        foreach (var due in _registering.FindAll(one => IsReady(one.Grant) || now - one.Since > MaxRegistration))
+        {
+            _registering.Remove(due);
+            var (renewal, uid, host) = due.Grant;
+            var terms = _book.Renew(renewal, uid, host, now, knownAt);
+            due.Asker.Tell(new Granted(_self, terms with { Lag = terms.Lag - (now - due.Since) }));
+        }
+
+        var confirmed = _book.Recalls.FindConfirmed(now) ?? _book.Position;
+        foreach (var mount in _book.Recalls.Untold)
+            if (_awaiting.Remove(mount, out var waiting))
+                waiting.Asker.Tell(new GatewayProtocol.Done(waiting.Op));
+        foreach (var source in _sources.Values.Where(source => source.Confirm(confirmed)))
+            source.Ask(_book, now);
+        if (_isAskingDue && knownAt >= _askedAt)
+            AskNodes();
     }
 
     private void CarryOut(Order order)
@@ -115,7 +178,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
             if (room >= 0)
                 rows.Add(row);
             if (order.Deed == Deed.DropLeases)
-                _book.Drop(holder);
+                _book.Drop(holder, _clock.Now);
             if (order.Deed == Deed.Evict)
                 holder.Eviction = order.Reason;
         }

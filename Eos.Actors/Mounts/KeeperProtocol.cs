@@ -17,7 +17,25 @@ internal static class KeeperProtocol
 
     /// <summary>The changes of a log after the first so many. Answered <see cref="Changes"/>.</summary>
     /// <param name="Sent">By the clock of the asker.</param>
-    public sealed record AskChanges(ulong Log, ulong Seen, Instant Sent);
+    public sealed record AskChanges(ulong Log, ulong Seen, Instant Sent)
+    {
+        /// <summary>Null: the asker is of an earlier release.</summary>
+        public Registration? Leases { get; init; }
+    }
+
+    /// <summary>The directories that mounts have leased between two counts of a keeper's log of leases.</summary>
+    /// <param name="Book">The id of that log.</param>
+    /// <param name="Confirmed">The mounts know so many of the node's changes.</param>
+    public sealed record Registration(
+        ulong Book,
+        ulong From,
+        ulong To,
+        ImmutableArray<ulong> Directories,
+        ulong Confirmed
+    );
+
+    /// <summary>A change waits for the keeper's mounts.</summary>
+    public sealed record AskNow;
 
     /// <param name="IsWhole">False: they are forgotten, or it is another log.</param>
     public sealed record Changes(
@@ -27,7 +45,17 @@ internal static class KeeperProtocol
         ulong Count,
         bool IsWhole,
         ImmutableArray<ulong> Directories
-    );
+    )
+    {
+        /// <inheritdoc cref="Registration.Book"/>
+        public ulong Book { get; init; }
+
+        /// <summary>The node knows so many leases of that log.</summary>
+        public ulong Registered { get; init; }
+
+        /// <summary>Changes wait for a confirmation.</summary>
+        public bool IsAwaited { get; init; }
+    }
 
     /// <summary>Append only.</summary>
     public enum Deed
@@ -71,8 +99,22 @@ internal static class KeeperProtocol
         r => new Row(r.UInt(1), r.UInt32(2), r.Text(3), r.Text(4), new TimeSpan(r.Int(5)), r.UInt(6), r.UInts(7))
     );
 
+    private static readonly Shape<Registration> RegistrationCodec = new(
+        "lease-registration",
+        (m, w) =>
+        {
+            w.UInt(1, m.Book);
+            w.UInt(2, m.From);
+            w.UInt(3, m.To);
+            w.UInts(4, m.Directories);
+            w.UInt(5, m.Confirmed);
+        },
+        r => new Registration(r.UInt(1), r.UInt(2), r.UInt(3), r.UInts(4), r.UInt(5))
+    );
+
     public static IEnumerable<Manifest> Manifests =>
         [
+            Manifest.Create<AskNow>("mounts.ask-now", (_, _) => { }, _ => new AskNow()),
             Manifest.Create<AskChanges>(
                 "mounts.ask-changes",
                 (m, w) =>
@@ -80,8 +122,12 @@ internal static class KeeperProtocol
                     w.UInt(1, m.Log);
                     w.UInt(2, m.Seen);
                     w.Int(3, m.Sent.Nanoseconds);
+                    w.Part(4, RegistrationCodec, m.Leases);
                 },
                 r => new AskChanges(r.UInt(1), r.UInt(2), new Instant(r.Int(3)))
+                {
+                    Leases = r.OptionalPart(4, RegistrationCodec),
+                }
             ),
             Manifest.Create<Changes>(
                 "mounts.changes",
@@ -93,8 +139,16 @@ internal static class KeeperProtocol
                     w.UInt(4, m.Count);
                     w.Flag(5, m.IsWhole);
                     w.UInts(6, m.Directories);
+                    w.UInt(7, m.Book);
+                    w.UInt(8, m.Registered);
+                    w.Flag(9, m.IsAwaited);
                 },
                 r => new Changes(r.Text(1), new Instant(r.Int(2)), r.UInt(3), r.UInt(4), r.Flag(5), r.UInts(6))
+                {
+                    Book = r.UInt(7),
+                    Registered = r.UInt(8),
+                    IsAwaited = r.Flag(9),
+                }
             ),
             Manifest.Create<Order>(
                 "mounts.order",

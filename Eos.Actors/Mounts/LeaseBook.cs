@@ -24,6 +24,15 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 
     public ulong Epoch { get; set; } = LeaseBook.NewNumber();
 
+    /// <summary>Until then it may rely on its leases without asking.</summary>
+    public Instant BindingUntil { get; set; }
+
+    /// <inheritdoc cref="PendingRecalls.Suspension"/>
+    public Instant SuspendedUntil { get; set; }
+
+    /// <summary>All its leases are among so many of <see cref="LeaseBook.Announced"/>.</summary>
+    public ulong Announced { get; set; }
+
     public HashSet<ulong> Leases { get; } = [];
 
     /// <summary>Leases that have ended, of which the mount has not been told.</summary>
@@ -74,8 +83,34 @@ internal sealed class LeaseBook
 
     public IReadOnlyCollection<LeaseHolder> Mounts => _mounts.Values;
 
+    /// <summary>The leases that all nodes are told of, since the last <see cref="DropAll"/>.</summary>
+    public ChangeLog Announced { get; private set; } = new();
+
+    /// <summary>So many of them are known to all nodes.</summary>
+    public ulong Registered { get; set; }
+
+    public PendingRecalls Recalls { get; } = new();
+
+    /// <summary>The count of the changes that were noted.</summary>
+    public ulong Position => _position;
+
     /// <summary>Random, and not 0.</summary>
     public static ulong NewNumber() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) | 1;
+
+    /// <summary>A renewal has arrived. It confirms the last answer, and its leases are announced.</summary>
+    public void Receive(Renewal renewal, uint uid, Instant now)
+    {
+        if (!_mounts.TryGetValue((renewal.Mount, uid), out var holder) || renewal.Number == holder.Last.Number)
+            return;
+
+        Recalls.Confirm(holder, now);
+        foreach (var lease in renewal.Taken)
+            holder.Announced = Announced.Add(new DirectoryId(lease.Directory));
+    }
+
+    /// <summary>Whether all nodes know the leases of a mount.</summary>
+    public bool IsRegistered(ulong mount, uint uid) =>
+        !(_mounts.GetValueOrDefault((mount, uid))?.Announced > Registered);
 
     /// <param name="knownAt">All changes up to then are counted; null: some node has not told of its changes.</param>
     public Terms Renew(Renewal renewal, uint uid, string host, Instant now, Instant? knownAt)
@@ -95,11 +130,19 @@ internal sealed class LeaseBook
             return Terms.None with { Eviction = holder.Eviction };
 
         if (renewal.Number != holder.Last.Number || holder.Last.Terms.Epoch != holder.Epoch)
-            holder.Last = (renewal.Number, Apply(holder, renewal), known);
-        return holder.Last.Terms with { Lag = now - holder.Last.KnownAt, Eviction = holder.Eviction };
+            holder.Last = (renewal.Number, Apply(holder, renewal, now), known);
+        var isBinding = renewal.Binds && holder.Announced <= Registered && now >= holder.SuspendedUntil;
+        if (isBinding)
+            holder.BindingUntil = holder.Last.KnownAt + BindingTime;
+        return holder.Last.Terms with
+        {
+            Lag = now - holder.Last.KnownAt,
+            Eviction = holder.Eviction,
+            IsBinding = isBinding,
+        };
     }
 
-    public void NoteChange(ulong directory)
+    public void NoteChange(ulong directory, Instant now)
     {
         if (_changed.Count >= MaxRemembered)
         {
@@ -112,17 +155,23 @@ internal sealed class LeaseBook
         {
             End(holder, directory);
             holder.Recalled.Add(directory);
+            Recalls.Add(holder, _position - 1, now);
         }
     }
 
-    public void DropAll()
+    public void DropAll(Instant now)
     {
+        (Announced, Registered) = (new ChangeLog(), 0);
         foreach (var holder in _mounts.Values)
-            Drop(holder);
+        {
+            Drop(holder, now);
+            holder.Announced = 0;
+        }
     }
 
-    public void Drop(LeaseHolder holder)
+    public void Drop(LeaseHolder holder, Instant now)
     {
+        Recalls.Add(holder, _position, now);
         foreach (var directory in holder.Leases.ToList())
             End(holder, directory);
         holder.ForgetRecalled();
@@ -133,7 +182,7 @@ internal sealed class LeaseBook
     {
         foreach (var holder in _mounts.Values.Where(one => now - one.Heard > Silence).ToList())
         {
-            Drop(holder);
+            Drop(holder, now);
             _mounts.Remove((holder.Mount, holder.Uid));
             if (--_shares[holder.Uid].Mounts == 0)
                 _shares.Remove(holder.Uid);
@@ -147,7 +196,7 @@ internal sealed class LeaseBook
         counts.Leases = _leases;
     }
 
-    private Terms Apply(LeaseHolder holder, Renewal renewal)
+    private Terms Apply(LeaseHolder holder, Renewal renewal, Instant now)
     {
         var isInStep = renewal.Epoch == holder.Epoch && renewal.Number == holder.Last.Number + 1;
         if (isInStep)
@@ -159,8 +208,11 @@ internal sealed class LeaseBook
         }
 
         if (!isInStep || holder.Recalled.Count > MaxInMessage)
-            Drop(holder);
-        var terms = new Terms(holder.Epoch, _position, TimeSpan.Zero, [.. holder.Recalled]);
+            Drop(holder, now);
+        var terms = new Terms(holder.Epoch, _position, TimeSpan.Zero, [.. holder.Recalled])
+        {
+            IsAwaited = Recalls.Tell(holder),
+        };
         holder.ForgetRecalled();
         return terms;
     }

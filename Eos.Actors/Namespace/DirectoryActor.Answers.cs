@@ -17,16 +17,32 @@ public sealed partial class DirectoryActor
     /// <summary>Null: none was ever named.</summary>
     private OpenWriters? _writers;
 
+    /// <summary>Completes when no mount relies on a lease from before the last change.</summary>
+    private Task _recall = Task.CompletedTask;
+
+    private sealed record Recalled(FstProtocol.DropReplicas Order) : INoSerializationVerificationNeeded;
+
     /// <param name="unknown">What is said instead once the node's session has run out; null: nothing.</param>
-    private void Answer(IActorRef asker, object? reply, object? unknown)
+    private void Answer(IActorRef asker, object? reply, object? unknown, bool isQuery = false)
     {
         if (reply is null)
             return;
         if (reply is Found found && (found.Writer is not null || _writers is not null))
             reply = (_writers ??= new OpenWriters()).Exchange(found, _parts.Clock.Now);
         var answer = _parts.Holds() ? reply : unknown;
-        if (answer is not null)
+        if (answer is not null && (isQuery || _recall.IsCompleted))
             asker.Tell(answer);
+        else if (answer is not null)
+            _ = _recall.PipeTo(asker, Self, () => answer);
+    }
+
+    /// <summary>Mounts report the files that they have opened under a lease before they confirm its recall.</summary>
+    private void DeleteUnlessOpen(Recalled recalled)
+    {
+        var files = DeletionRules.WaitingAmong(_state, recalled.Order.Fs, recalled.Order.Files);
+        var orders = new Decision([], null, files.IsEmpty ? [] : [DeletionRules.Order(recalled.Order.Fs, _id, files)]);
+        foreach (var order in OpenStateRules.SpareOpenFiles(orders, _state, _parts.Clock.Now).Effects)
+            CarryOut(order);
     }
 
     private void AnswerAfter(ulong handover, IActorRef asker, object? reply, object? unknown)
@@ -48,6 +64,9 @@ public sealed partial class DirectoryActor
     {
         switch (effect)
         {
+            case Effect.DeleteReplicas drop when !_recall.IsCompleted:
+                _ = _recall.PipeTo(Self, success: () => new Recalled(drop.Order));
+                break;
             case Effect.DeleteReplicas drop:
                 _parts.Views.Tell(new ViewProtocol.Deliver(drop.Order, Self));
                 break;

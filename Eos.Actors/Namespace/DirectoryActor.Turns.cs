@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Api;
 using Eos.Journal;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -28,6 +29,9 @@ public sealed partial class DirectoryActor
     {
         /// <summary>It changes what `stat` says of the directory or of an entry.</summary>
         public bool IsVisible { get; init; }
+
+        /// <summary>Its answer acknowledges no change that a lease could hide.</summary>
+        public bool IsQuery { get; init; }
 
         /// <summary>After it the directory keeps its newest state only.</summary>
         public bool IsRest { get; init; }
@@ -143,9 +147,13 @@ public sealed partial class DirectoryActor
         return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _parts.Clock.Now), reports, stored, state)
         {
             IsRest = message is Rest or Condense,
+            IsQuery = message is IQuery or OpenStateProtocol.Hold { Kind: not HoldKind.Delegate },
             IsVisible =
                 stored.Count > 0
-                && !OpenStateRules.AreSoft(decided.Events)
+                && (
+                    !OpenStateRules.AreSoft(decided.Events)
+                    || message is OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
+                )
                 && !(
                     ReferenceEquals(state.Entries, _state.Entries)
                     && ReferenceEquals(state.Self, _state.Self)
@@ -186,11 +194,11 @@ public sealed partial class DirectoryActor
         var (asker, unknown) = _unstored.Dequeue();
         var decision = turn.Decision;
         if (turn.IsVisible)
-            _parts.Changed(_id);
+            _recall = _parts.Changed(_id);
         if (decision.Until is { } handover)
             AnswerAfter(handover, asker, decision.Reply, unknown);
         else
-            Answer(asker, decision.Reply, unknown);
+            Answer(asker, decision.Reply, unknown, turn.IsQuery);
         foreach (var effect in decision.Effects)
             CarryOut(effect);
         if (turn.IsRest)

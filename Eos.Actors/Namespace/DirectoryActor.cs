@@ -100,6 +100,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<Tick>(Enqueue);
         Command<Stop>(Enqueue);
         Command<Quiet>(HandleQuiet);
+        Command<Recalled>(DeleteUnlessOpen);
         Command<Sleep>(_ => GoToSleep());
         Command<DirectoryMemory.Sleep>(_ => GoToSleep());
     }
@@ -167,7 +168,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     {
         _parts.Awake.Remove(_id, Self);
         if (_unstored.Count > 0)
-            _parts.Changed(_id); // their events may be stored
+            _ = _parts.Changed(_id); // their events may be stored
         AnswerAllUnknown();
     }
 

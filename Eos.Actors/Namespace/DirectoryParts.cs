@@ -31,8 +31,8 @@ public sealed record DirectoryParts(
     /// <summary>Bytes of stored pages that a directory keeps in memory.</summary>
     public long MostClean { get; init; } = long.MaxValue;
 
-    /// <summary>Is told of each change of a directory or its entries, before that is answered.</summary>
-    internal Action<DirectoryId> Changed { get; init; } = _ => { };
+    /// <summary>Is told of each change of a directory or its entries. The answer waits for the task.</summary>
+    internal Func<DirectoryId, Task> Changed { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>The directory that has a hidden file with links in others; null: there is no such file.</summary>
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);

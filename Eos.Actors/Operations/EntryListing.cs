@@ -25,6 +25,7 @@ internal static class EntryListing
             OtherLinks = (ulong)Math.Max(0, SharedNames.CountIn(file) - 1),
             IsSpread = SharedNames.HasAway(file),
             Accessed = file.Accessed,
+            Holes = file.Holes,
             Special = file.Special,
             SetIds = file.SetIds,
             Layout = file.Content.Layout is { IsCoded: true } coded ? coded : default,

@@ -36,7 +36,10 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var real = home.Path.Child(path.Name);
         if (!request.IsForced && (await KeepObjectAsync(home, real) ?? await KeepBackupAsync(home, real)) is { } kept)
             return kept;
-        var (takes, wrong) = request.IsForced ? default : RecycleBin.Takes(Policy, Bin, real, home.Record);
+        var (takes, wrong) =
+            request.IsForced || await IsTemporaryAsync(real)
+                ? default
+                : RecycleBin.Takes(Policy, Bin, real, home.Record);
         if (wrong is not null)
             return Refuse(wrong, path);
         var answer = await AnnounceAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
@@ -46,8 +49,14 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return answer;
     }
 
-    /// <summary>
-    /// The old file of an editor's save becomes a version of its <see cref="FormerName"/>. Null: the file is none.
+    private async Task<bool> IsTemporaryAsync(EosPath real) =>
+        request.IsTemporary
+        && await LookAtAsync(real) is ((_, { Entry: FileEntry { File: var file } }), null)
+        && file.Owner.Uid == Who.Uid
+        && TemporaryNames.Has(real.Name, file.Content.Size == 0);
+
+    /// <summary>The old file of an editor's save becomes a version of its <see cref="FormerName"/>. Null: the file is
+    /// none.
     /// </summary>
     private async Task<IFinal?> KeepBackupAsync(KnownPlace home, EosPath real)
     {

@@ -26,6 +26,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
     protected override async Task<IFinal> RunAsync()
     {
+        if (request.IsExchange)
+            return await new ExchangeOperation(request.Head, request, Who, Facts).RunAsync(Context);
+
         var (from, refused) = await ParseAsync(request.From);
         if (refused is not null)
             return refused;

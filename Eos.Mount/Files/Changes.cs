@@ -63,6 +63,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     /// <summary>All are appends, in one range. They go behind whatever the file has at the commit.</summary>
     public bool AreAppends => _hasOnlyAppends && Written.Bytes > 0;
 
+    /// <inheritdoc cref="OpenHandle.Unwritten"/>
+    public string Unwritten => AreAppends ? "" : Holes.Between(Written.All);
+
     public Doubt? Doubt { get; private set; }
 
     /// <summary>What is set with their commit. Null: nothing.</summary>
@@ -109,6 +112,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
             Mode = (Settings?.Mode | (stored.Mode & Node.TypeBits)) ?? stored.Mode & ~SetIds.Both,
             Accessed = Settings?.Accessed ?? stored.Accessed,
             Size = (ulong)LengthOver(stored.Size),
+            Holes = AreAppends
+                ? stored.Holes
+                : Holes.After(stored.Holes, stored.Size, Unwritten, (ulong)LengthOver(stored.Size)),
             Times = stored.Times.ModifiedAt(Modified),
         };
 
@@ -136,6 +142,13 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         _length = length;
         _hasOnlyAppends = Written.Bytes == 0 && (length == 0 || (Kept is null && length == (long)stored.Size));
         NoteRanges();
+        SetModified(SystemClock.Instance.Now);
+    }
+
+    /// <summary>The file has at least this length. Nothing is cut.</summary>
+    public void Extend(long length)
+    {
+        (_length, _hasOnlyAppends) = (Math.Max(length, _length ?? 0), false);
         SetModified(SystemClock.Instance.Now);
     }
 

@@ -62,15 +62,24 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     }
 
     private OpenWrite UploadTo(Address at, Head head, PutOptions options) =>
-        options.ToRequest(
-            (at with { Handle = at.Handle is { } handle ? handle with { Settings = changes.Settings } : null }).On(
-                head
-            ),
-            at.Path
-        ) with
+        options.ToRequest(Describe(at, mayKeepId: IsSmallAndNew).On(head), at.Path) with
         {
             Excluded = _retries.Avoided,
         };
+
+    /// <summary>With what the instance stores beside the bytes.</summary>
+    private Address Describe(Address at, bool mayKeepId) =>
+        at.Handle is not { } handle
+            ? at
+            : at with
+            {
+                Handle = handle with
+                {
+                    Settings = changes.Settings,
+                    Unwritten = changes.Unwritten,
+                    IsFirstUpload = file.Hold.TakeFirstUpload(mayKeepId),
+                },
+            };
 
     /// <summary>Of an upload that takes the place of the file as it is known here, and of no other.</summary>
     private PutOptions OptionsFor(long length) =>
@@ -123,7 +132,8 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     {
         // An update keeps the id of the file, so only a look after the open shows one. The open ends all earlier
         // updates and is ended by a later one, if it is stored: that of a small size is not.
-        var mayBeUpdated = changes.Kept == 0 ? changes.Emptied is not null : _node.Stored.Replicas > 0;
+        var mayBeUpdated =
+            changes.Kept == 0 ? changes.Emptied is not null : _node.Stored.Replicas > 0 || file.Hold.MayBeFilled;
         var options = OptionsFor(length);
         if (mayBeUpdated && length <= Fst.Capability.SmallBytes)
             options = options with { Size = null };
@@ -154,7 +164,11 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     {
         // after this open, no earlier try can be committed any more
         var redirect = await _client.AskAsync<Redirect>(
-            head => new OpenUpdate(at.On(head), at.Path) { Modified = changes.Modified, IsAppend = changes.AreAppends },
+            head => new OpenUpdate(Describe(at, mayKeepId: false).On(head), at.Path)
+            {
+                Modified = changes.Modified,
+                IsAppend = changes.AreAppends,
+            },
             default
         );
         if (redirect.File.Value != _node.Stored.Id)
@@ -257,6 +271,6 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     private void Note(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
-        parts.Nodes.Learn(_node, stored with { Attributes = attributes, SetIds = 0 }, parts.Nodes.Tick());
+        parts.Nodes.Learn(_node, stored with { Attributes = attributes, SetIds = 0, Holes = "" }, parts.Nodes.Tick());
     }
 }

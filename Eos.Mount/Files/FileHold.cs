@@ -19,11 +19,24 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>Within this time a quota node counts a commit below it.</summary>
+    private static readonly TimeSpan QuotaLag = TimeSpan.FromSeconds(2);
+
     private readonly Dictionary<EosClient, Ticket> _tickets = [];
     private Instant _renewAt = BootClock.Instance.Now + FirstRenewal;
     private bool _isRenewing;
     private bool _isChecking;
     private bool _isJournaled;
+    private Instant? _committedAt;
+
+    /// <inheritdoc cref="FileHeld.MaxSize"/>
+    private ulong? _maxSize;
+
+    /// <inheritdoc cref="FileHeld.Granted"/>
+    private ulong? _granted;
+
+    /// <summary>It was created here, and no bytes were sent for it.</summary>
+    private bool _isUnsent;
 
     /// <summary>By whom the instance must be told of the close. Null: it need not be.</summary>
     private EosClient? _holder;
@@ -37,13 +50,16 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     /// <summary>The creator of a new file, if he may leave <see cref="FileSettings"/> to its first commit.</summary>
     public EosClient? DefersSettings { get; private set; }
 
-    /// <inheritdoc cref="FileHeld.MaxSize"/>
-    public ulong? MaxSize { get; private set; }
+    /// <summary>An upload may have stored bytes under the id of the empty file.</summary>
+    public bool MayBeFilled { get; private set; }
 
     /// <summary>Another client has removed the file, so the kernel may still know its name.</summary>
     public bool IsRemovedElsewhere { get; private set; }
 
-    public bool WritesThrough => IsOn && _delegate is null && !Node.IsRemoved;
+    /// <summary>It was opened without a request, so only the lease on its directory keeps its bytes.</summary>
+    public bool IsUnreported { get; private set; }
+
+    public bool WritesThrough => IsOn && (_delegate is null || (ulong)file.Length > _granted) && !Node.IsRemoved;
 
     private bool IsOn => parts.Leases.HasOpenState;
 
@@ -66,16 +82,22 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     }
 
     /// <summary>The last worker may have had a delegation. The next tick confirms or returns it.</summary>
-    public void Reclaim(EosClient writer) => _delegate = writer;
+    public void Reclaim(EosClient writer) => (_delegate, _granted) = (writer, 0);
 
     /// <summary>The file was created and opened by one request.</summary>
     public void Accept(EosClient client, FileHeld created)
     {
         _tickets[client] = new(parts.Callers.LoginOf(client), created.Ticket, created.Rights);
         _delegate = created.IsDelegated ? client : null;
-        MaxSize = created.MaxSize;
+        (_maxSize, _granted, _isUnsent) = (created.MaxSize, created.Granted, created.IsDelegated);
         DefersSettings = created.TakesSettings ? client : null;
     }
+
+    /// <returns>Null: the client has none that allows reading.</returns>
+    public Ticket? TicketOf(EosClient client) => AddressFor(client, Rights.Read) is null ? null : _tickets[client];
+
+    /// <summary>The file is opened again by the ticket of an earlier open.</summary>
+    public void Resume(EosClient client, Ticket ticket) => IsUnreported |= _tickets.TryAdd(client, ticket);
 
     /// <summary>A file that cannot be held is still used by its path.</summary>
     public Task OpenAsync(EosClient client, Rights rights) => TryAskAsync(client, HoldKind.Open, rights);
@@ -101,15 +123,47 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         return AddressFor(client, rights) ?? new Address(path, null);
     }
 
+    /// <summary>True once, for <see cref="OpenHandle.IsFirstUpload"/>.</summary>
+    /// <param name="isWanted">False: the upload gets an id of its own, and so do all later ones.</param>
+    public bool TakeFirstUpload(bool isWanted)
+    {
+        (var isFirst, _isUnsent) = (_isUnsent && isWanted, false);
+        MayBeFilled |= isFirst;
+        return isFirst;
+    }
+
+    /// <summary>Called in the file's turn before a change, which leaves the file at least so long.</summary>
+    /// <exception cref="EosException">EDQUOT: the file may not grow that far.</exception>
+    public async Task AdmitAsync(EosClient writer, Func<long> end)
+    {
+        var asksAgain = Exceeds(_granted) || Exceeds(_maxSize);
+        if (Exceeds(_granted))
+            await file.CommitAsync();
+        await DelegateAsync(writer, asksAgain);
+        if (Exceeds(_maxSize) && QuotaLag - (BootClock.Instance.Now - _committedAt) is { Ticks: > 0 } rest)
+        {
+            await Task.Delay(rest);
+            _committedAt = null;
+            await DelegateAsync(writer, again: true);
+        }
+
+        if (Exceeds(_maxSize))
+            throw new EosException(Errno.QuotaExceeded, $"the quota leaves the file {_maxSize} bytes");
+
+        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() > limit;
+    }
+
     /// <summary>Called in the file's turn before a change. It asks for a delegation unless there is one.</summary>
     /// <param name="again">It also asks if there is one, to learn the quota.</param>
-    public async Task DelegateAsync(EosClient writer, bool again = false)
+    private async Task DelegateAsync(EosClient writer, bool again)
     {
         if (Node.IsRemoved || !IsOn || (_delegate is not null && !again))
             return;
         var asked = parts.Leases.Ask(writer);
         var held = await TryAskAsync(writer, HoldKind.Delegate, Rights.Write);
-        MaxSize = held?.MaxSize;
+        var isLagging = BootClock.Instance.Now - _committedAt < QuotaLag && held?.MaxSize > _maxSize;
+        _maxSize = isLagging ? _maxSize : held?.MaxSize;
+        _granted = file.Changes is not null && _granted > held?.Granted ? _granted : held?.Granted;
         if (held is { IsDelegated: true })
             _delegate = writer;
         if (held is not { IsDelegated: true, IsRemoved: false })
@@ -126,14 +180,18 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     }
 
     /// <summary>A commit has ended the delegation.</summary>
-    public void NoteCommit() => (_delegate, _checked, DefersSettings) = (null, null, null);
+    public void NoteCommit()
+    {
+        _committedAt = BootClock.Instance.Now;
+        ForgetDelegation();
+    }
 
     /// <summary>Called in the file's turn.</summary>
     public async Task ReturnAsync()
     {
         if (_delegate is not { } writer)
             return;
-        NoteCommit();
+        ForgetDelegation();
         await TryAskAsync(writer, HoldKind.Return, Rights.None);
     }
 
@@ -143,7 +201,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         if (_isJournaled)
             parts.Journal.Remove(Table.Tickets, Node.Id);
         var client = _delegate ?? _holder;
-        NoteCommit();
+        ForgetDelegation();
         (_holder, _isJournaled, _renewAt) = (null, false, BootClock.Instance.Now + FirstRenewal);
         if (client is not null)
             await TryAskAsync(client, HoldKind.Close, Rights.None);
@@ -176,7 +234,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
         finally
         {
-            (_isRenewing, _renewAt) = (false, BootClock.Instance.Now + RenewalInterval);
+            (_isRenewing, IsUnreported, _renewAt) = (false, false, BootClock.Instance.Now + RenewalInterval);
         }
 
         if (Node.Open is null)
@@ -203,6 +261,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             _isChecking = false;
         }
     }
+
+    private void ForgetDelegation() => (_delegate, _checked, DefersSettings) = (null, null, null);
 
     /// <summary>Changes that cannot be stored stay here, and keep nobody else waiting.</summary>
     private async Task CommitAndReturnAsync()
@@ -244,7 +304,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
         catch (EosException fenced) when (fenced.Why == Errno.InputOutput && kind == HoldKind.Delegate)
         {
-            NoteCommit();
+            ForgetDelegation();
             throw;
         }
         catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
@@ -270,7 +330,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
     }
 
-    private sealed record Ticket(Login Login, string Text, Rights Rights)
+    internal sealed record Ticket(Login Login, string Text, Rights Rights)
     {
         private static readonly Shape<Ticket> Codec = new(
             "mount-ticket",

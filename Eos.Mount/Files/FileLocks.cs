@@ -276,7 +276,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         }
     }
 
-    private LocalLock? FindLocalConflict(LocalLock wanted) =>
+    public LocalLock? FindLocalConflict(LocalLock wanted) =>
         _held.Find(held => held.Owner != wanted.Owner && held.Range.Excludes(wanted.Range));
 
     /// <summary>The locks, but for what this owner has in this range.</summary>

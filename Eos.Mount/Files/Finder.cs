@@ -6,7 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Asks the instance about nodes, and finds them again when they were renamed.</summary>
-internal sealed class Finder(NodeTable nodes, Leases leases)
+/// <param name="moved">Is told the new path of a directory.</param>
+internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> moved)
 {
     /// <summary>How often a request follows a node that is renamed again and again.</summary>
     public const int MaxMoves = 10;
@@ -23,7 +24,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases)
             {
                 return await ask(Address.Of(node));
             }
-            catch (EosException moved) when (moved.Why == Errno.Stale && moves < MaxMoves)
+            catch (EosException stale) when (stale.Why == Errno.Stale && moves < MaxMoves)
             {
                 await LocateAsync(node, client);
             }
@@ -109,7 +110,12 @@ internal sealed class Finder(NodeTable nodes, Leases leases)
 
             // its own rename may have ended meanwhile
             if (path != NodeTable.PathOf(node))
+            {
                 nodes.Put(node, path);
+                if (node.IsDirectory)
+                    moved(path);
+            }
+
             return Address.Of(node).Path;
         }
 

@@ -15,7 +15,8 @@ internal sealed record Sighting(Question Asked, Node? Parent, string Name);
 /// <summary>
 /// The leases of a mount. What it has seen of a directory stays true until that is recalled, but only as far as the
 /// last renewal can tell: so nothing is believed for longer than <see cref="MountOptions.Cache"/> after that, also
-/// when the mount is paused or cut off.
+/// when the mount is paused or cut off. While leases are binding, changes wait for their recall, so they also answer
+/// opens.
 /// </summary>
 internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 {
@@ -24,6 +25,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
     /// <summary>Rights change without a recall too: tokens end, and users leave groups.</summary>
     private static readonly TimeSpan LongestSighting = TimeSpan.FromSeconds(45);
+
+    /// <summary>A lease on a directory that is being changed would only delay the next change.</summary>
+    private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<ulong, Held> _held = [];
     private readonly HashSet<ulong> _toTake = [];
@@ -37,6 +41,15 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     private ulong _answered;
     private Instant? _knownAt;
     private long _doubtedAt;
+
+    /// <summary>Asks for a renewal before the next regular one.</summary>
+    public Action Hurry { get; set; } = () => { };
+
+    /// <inheritdoc cref="Terms.IsBinding"/>
+    public bool AreBinding { get; private set; }
+
+    /// <summary>The next renewal gives up leases.</summary>
+    public bool AreEnding => _toGiveUp.Count > 0;
 
     /// <summary>The tick at which this mount has last changed anything.</summary>
     public long ChangedAt { get; private set; }
@@ -72,6 +85,35 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         return life is { Ticks: > 0 } && isGood && Covers(directory, asked) ? life : null;
     }
 
+    /// <summary>Whether an answer about a directory's names or files includes all acknowledged changes.</summary>
+    public bool IsCurrent(Node directory, Question asked, EosClient caller) =>
+        LifeOf(directory, asked, caller) is not null
+        && AreBinding
+        && clock.Now - _knownAt < BindingTime
+        && Covers(Configuration, asked)
+        && (
+            CoversPath(directory, asked)
+            || (directory.Reached is { } later && later.Caller == caller && CoversPath(directory, later))
+        );
+
+    /// <summary>Takes all leases that <see cref="IsCurrent"/> needs for an answer that was found by its path.</summary>
+    /// <param name="isUrgent">More such requests are likely to follow at once.</param>
+    /// <returns>False: the directory is not leased.</returns>
+    public bool TakePath(Node directory, Question asked, bool isUrgent)
+    {
+        if (!Take(directory, asked) || !HasOpenState)
+            return false;
+
+        if (!(directory.Reached?.AskedAt > asked.AskedAt))
+            directory.Reached = asked;
+        Take(Configuration, null, asked);
+        foreach (var above in NodeTable.AncestorsOf(directory) ?? [])
+            Take(above, asked);
+        if (isUrgent && _toTake.Count > 0)
+            Hurry();
+        return true;
+    }
+
     /// <summary>How long an answer is still young enough without a lease; null: it is not.</summary>
     public TimeSpan? YouthOf(Question? asked, EosClient caller) =>
         asked?.Caller == caller
@@ -93,27 +135,26 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>The answer to a change by this mount has described the node. No lease covers that.</summary>
-    public void NoteOwn(Node node, EosClient caller) => See(node, Ask(caller));
-
-    /// <summary>Takes the lease that covers an answer about a directory.</summary>
-    public void Take(Node directory, Question asked)
+    public void NoteOwn(Node node, EosClient caller)
     {
-        var id = directory.Stored.Id;
-        var at = _positions.FindLastIndex(answer => answer.Tick < asked.AskedAt);
-        if (at < 0 || asked.AskedAt < ChangedAt || cache == TimeSpan.Zero || _held.ContainsKey(id))
-            return;
-
-        if (_held.Count >= MaxHeld)
-            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MaxInMessage).ToList())
-                GiveUp(old);
-        _held[id] = new Held(asked.AskedAt, _positions[at].Position);
-        _toGiveUp.Remove(id);
-        _toTake.Add(id);
+        node.ChangedAt = clock.Now;
+        See(node, Ask(caller));
     }
 
-    /// <summary>This mount changes a file, or a directory or its names. It does not wait for the recall.</summary>
+    /// <summary>Takes the lease that covers an answer about a directory.</summary>
+    /// <returns>Whether the mount has it, or is about to ask for it.</returns>
+    public bool Take(Node directory, Question asked) =>
+        !(AreBinding && asked.Sent < directory.ChangedAt + QuietTime) && Take(directory.Stored.Id, directory, asked);
+
+    /// <summary>This mount changes a file, or a directory or its names. It needs no recall.</summary>
     public async Task ChangingAsync(Node node, Task change)
     {
+        if (AreBinding && DirectoryOf(node) is { } leased && _held.ContainsKey(leased.Stored.Id))
+        {
+            GiveUp(leased);
+            Hurry();
+        }
+
         try
         {
             await change;
@@ -122,13 +163,16 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         {
             ChangedAt = nodes.Tick();
             node.Sighting = null;
-            if (node.IsDirectory)
-                GiveUp(node.Stored.Id);
-            else if (node.Names is [.., var named])
-                GiveUp(named.Parent.Stored.Id);
+            if (DirectoryOf(node) is { } directory)
+                GiveUp(directory);
             else if (!node.IsRemoved)
                 Doubt(); // its directory is not known
         }
+
+        static Node? DirectoryOf(Node node) =>
+            node.IsDirectory ? node
+            : node.Names is [.., var named] ? named.Parent
+            : null;
     }
 
     /// <summary>Something has turned out to be stale before its recall came: all is asked for again.</summary>
@@ -163,9 +207,15 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
         _epoch = terms.Epoch;
         _knownAt = sentAt - terms.Lag;
-        foreach (var directory in terms.Recalled.Where(_held.Remove))
-            if (_toTake.Remove(directory))
-                _toGiveUp.Add(directory);
+        AreBinding = terms.IsBinding;
+        foreach (var id in terms.Recalled)
+        {
+            if (_held.Remove(id, out var ended))
+                ended.Directory?.ChangedAt = clock.Now;
+            if (_toTake.Remove(id))
+                _toGiveUp.Add(id);
+        }
+
         if (_epoch != 0)
             _positions.Add((nodes.Tick(), terms.Position));
         if (_positions.Count > MaxPositions)
@@ -173,10 +223,32 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         _answered = _number;
     }
 
-    private bool Covers(Node directory, Question asked) =>
-        _held.GetValueOrDefault(directory.Stored.Id) is { } held
-        && held.AskedAt <= asked.AskedAt
-        && held.SentIn <= _answered;
+    /// <param name="directory">Null: it is the lease on the configuration.</param>
+    private bool Take(ulong id, Node? directory, Question asked)
+    {
+        if (_held.ContainsKey(id))
+            return true;
+
+        var at = _positions.FindLastIndex(answer => answer.Tick < asked.AskedAt);
+        if (at < 0 || asked.AskedAt < ChangedAt || cache == TimeSpan.Zero)
+            return false;
+
+        if (_held.Count >= MaxHeld)
+            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MaxInMessage).ToList())
+                GiveUp(old);
+        _held[id] = new Held(directory, asked.AskedAt, _positions[at].Position);
+        _toGiveUp.Remove(id);
+        _toTake.Add(id);
+        return true;
+    }
+
+    private bool CoversPath(Node directory, Question asked) =>
+        NodeTable.AncestorsOf(directory)?.TrueForAll(above => Covers(above, asked)) == true;
+
+    private bool Covers(Node directory, Question asked) => Covers(directory.Stored.Id, asked);
+
+    private bool Covers(ulong id, Question asked) =>
+        _held.GetValueOrDefault(id) is { } held && held.AskedAt <= asked.AskedAt && held.SentIn <= _answered;
 
     /// <returns>False: it has no name here, or something newer was seen.</returns>
     private bool See(Node node, Question asked)
@@ -193,6 +265,12 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         return node.Sighting is not null;
     }
 
+    private void GiveUp(Node changed)
+    {
+        changed.ChangedAt = clock.Now;
+        GiveUp(changed.Stored.Id);
+    }
+
     private void GiveUp(ulong directory)
     {
         _toTake.Remove(directory);
@@ -201,7 +279,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>It covers what was asked for at that tick or later.</summary>
-    private sealed record Held(long AskedAt, ulong Position)
+    private sealed record Held(Node? Directory, long AskedAt, ulong Position)
     {
         /// <summary>The number of the renewal that has told the node of it.</summary>
         public ulong SentIn { get; set; } = ulong.MaxValue;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
@@ -43,7 +44,7 @@ internal sealed class Listings(Leases leases)
             listing.Entries.RemoveAll(entry => !EntryRoles.OfName(entry.Name).IsListed()),
             listing is { More: true, Entries: [.., var last] } ? last.Name : null
         );
-        leases.Take(directory, asked);
+        leases.TakePath(directory, asked, isUrgent: false);
         Keep(directory, after, page);
         return page;
     }
@@ -54,6 +55,49 @@ internal sealed class Listings(Leases leases)
         && (LeaseOn(directory, entry, asked, caller) ?? leases.YouthOf(asked, caller)) is { } life
             ? (entry, asked, life)
             : null;
+
+    /// <summary>Whether the name is known not to exist, with all acknowledged changes.</summary>
+    public bool IsMissing(Node directory, string name, EosClient caller)
+    {
+        if (_known.GetValueOrDefault(directory) is not { } known)
+            return false;
+        if (
+            known.Names.TryGetValue(name, out var seen)
+            && (seen.Entry is not null || leases.IsCurrent(directory, seen.Asked, caller))
+        )
+            return seen.Entry is null;
+
+        var after = "";
+        while (
+            after is not null
+            && known.Pages.GetValueOrDefault(after) is { } page
+            && leases.IsCurrent(directory, page.Asked, caller)
+        )
+            after = page.Next;
+        return after is null && EntryRoles.OfName(name).IsListed() && EosPath.CheckName(name) is null;
+    }
+
+    /// <summary>A request of its own has not found the name.</summary>
+    public void NoteMissing(Node directory, string name, Question asked)
+    {
+        if (!leases.TakePath(directory, asked, isUrgent: true))
+            return;
+
+        CountLookup(directory, asked);
+        var known = KnownOf(directory);
+        if (known.Size >= MaxPerDirectory)
+            return;
+
+        var growth = known.Names.ContainsKey(name) ? 0 : 1;
+        known.Names[name] = (null, asked);
+        known.Size += growth;
+        _entries += growth;
+        MakeRoom();
+    }
+
+    /// <summary>The entries that were listed last, however old.</summary>
+    public IEnumerable<Entry> EntriesOf(Node directory) =>
+        _known.GetValueOrDefault(directory)?.Pages.Values.SelectMany(page => page.Entries) ?? [];
 
     /// <summary>How long a lease lets the kernel believe a listed entry, if it covers that.</summary>
     public TimeSpan? LeaseOn(Node directory, Entry entry, Question asked, EosClient caller) =>

@@ -1,5 +1,6 @@
 using Eos.Client;
 using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
@@ -46,20 +47,45 @@ internal sealed record MountParts(
 {
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
-    public Finder Finder => field ??= new Finder(Nodes, Leases);
+    public Finder Finder => field ??= new Finder(Nodes, Leases, ShowMove);
 
     public Walker Walker => field ??= new Walker(Nodes, Finder, Options.Cache);
 
     public Listings Listings => field ??= new Listings(Leases);
 
+    public LeasedOpens LeasedOpens => field ??= new LeasedOpens(this);
+
     public Carriage Carriage { get; } = new();
 
     public Unanswered Unanswered { get; } = new(Journal, Channel, Mount);
+
+    /// <summary>Asks once for a change of a name in the directory of a request.</summary>
+    public async Task<IFinal> ChangeNameAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
+    {
+        var parent = Nodes[request.Node];
+        var asking = Walker.InAsync([parent], request, () =>
+        {
+            var at = Address.In(parent, name);
+            return Unanswered.AskOnceAsync(request, head => change(at.On(head), at.Path));
+        });
+        await Leases.ChangingAsync(parent, asking);
+        return await asking;
+    }
 
     /// <summary>What has changed so far outlives this worker.</summary>
     public void Save()
     {
         NodeRow.NoteChanged(Nodes, Journal);
         Journal.Save();
+    }
+
+    /// <summary>
+    /// Looks up the new path of a directory through the kernel, which only then tells it to `getcwd`.
+    /// </summary>
+    private void ShowMove(string path)
+    {
+        var top = NodeTable.Join(Nodes.Top.Place!, "");
+        if (path.StartsWith(top, StringComparison.Ordinal))
+            _ = Task.Run(() => Libc.Pin(NodeTable.Join(Options.Folder, path[top.Length..])).Dispose());
     }
 }

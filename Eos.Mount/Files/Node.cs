@@ -15,6 +15,9 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>Without the bit by which directories pass on attributes: programs take it for set-group-ID.</summary>
     public const uint PermissionBits = 0x3ff;
 
+    /// <summary>No instance counts that far.</summary>
+    public const ulong UnnamedIds = 1ul << 62;
+
     public ulong Id => id;
 
     /// <summary>What the instance has last said of it.</summary>
@@ -31,6 +34,15 @@ internal sealed class Node(ulong id, Entry stored)
 
     /// <summary>The last answer about it that leases may cover.</summary>
     public Sighting? Sighting { get; set; }
+
+    /// <summary>Of a directory: the last request that has found it by its path.</summary>
+    public Question? Reached { get; set; }
+
+    /// <summary>Of a directory: when this mount has last changed it, or heard of a change.</summary>
+    public Instant? ChangedAt { get; set; }
+
+    /// <summary>Of a file: the last open for reading that the instance has allowed.</summary>
+    public CheckedOpen? Checked { get; set; }
 
     /// <summary>How often the kernel was told of it, less what it has forgotten.</summary>
     public ulong Lookups { get; set; }
@@ -55,6 +67,12 @@ internal sealed class Node(ulong id, Entry stored)
 
     /// <summary>Null: no request uses its bytes, and no program has it open.</summary>
     public OpenFile? Open { get; set; }
+
+    /// <summary>The name under which this mount has created the file; null: it has not.</summary>
+    public string? CreatedAs { get; set; }
+
+    /// <summary>It was opened with O_TMPFILE, and only this mount has it.</summary>
+    public bool IsUnnamed => Stored.Id == UnnamedIds + id;
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 
@@ -103,6 +121,9 @@ internal sealed class Node(ulong id, Entry stored)
             times,
             accessed,
             entry.Special.Device
-        );
+        )
+        {
+            Holes = entry.Holes,
+        };
     }
 }

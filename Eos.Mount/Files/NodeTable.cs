@@ -90,6 +90,15 @@ internal sealed class NodeTable
         return node;
     }
 
+    /// <summary>The kernel is about to be told of a file that only this mount has.</summary>
+    public Node AddUnnamed(EntryAttributes attributes)
+    {
+        var entry = new Entry("", EntryKind.File, Node.UnnamedIds + ++_lastId, attributes, 0, 0, Checksum.None);
+        var node = new Node(_lastId, entry) { IsRemoved = true, Lookups = 1 };
+        NoteChange(_byId[node.Id] = _byInode[Node.InodeOf(entry)] = node);
+        return node;
+    }
+
     public void Forget(ulong id, ulong lookups)
     {
         if (id == TopId || !_byId.TryGetValue(id, out var node))
@@ -140,7 +149,8 @@ internal sealed class NodeTable
         Task rename,
         (Node Parent, string Name) from,
         (Node Parent, string Name) to,
-        bool wasSent
+        bool wasSent,
+        bool exchanges
     )
     {
         var ended = new TaskCompletionSource();
@@ -150,12 +160,13 @@ internal sealed class NodeTable
             var moved = Find(from.Parent, from.Name);
             var replaced = Find(to.Parent, to.Name);
             await rename;
-            if (moved is null && wasSent)
+            if (moved is null && wasSent && !exchanges)
                 return;
-
-            if (replaced != moved)
+            if (replaced != moved && !exchanges)
                 Remove(to.Parent, to.Name);
             Unname(from);
+            if (exchanges && Unname(to) is { } other)
+                Name(other, from.Parent, from.Name);
             if (moved is not null)
                 Name(moved, to.Parent, to.Name);
             NamesChangedAt = Tick();
@@ -182,6 +193,15 @@ internal sealed class NodeTable
         }
 
         return names.Count == 0 ? node.Place : Join(node.Place, string.Join('/', names));
+    }
+
+    /// <summary>The directories above a node, up to the top. Null: not all are known.</summary>
+    public static List<Node>? AncestorsOf(Node node)
+    {
+        var above = new List<Node>();
+        for (; node is { Id: not TopId, Place: null, Names.Count: > 0 } && above.Count <= MaxDepth; above.Add(node))
+            node = node.Names[^1].Parent;
+        return node.Id == TopId ? above : null;
     }
 
     public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";

@@ -110,12 +110,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         if (areDoubted || (Changes is not null && Changes.Writer != writer)) // each stores by his own rights
             await CommitAsync();
 
-        await Hold.DelegateAsync(writer, again: ExceedsQuota());
-        if (ExceedsQuota())
-            throw new EosException(Errno.QuotaExceeded, $"the quota leaves the file {Hold.MaxSize} bytes");
-
-        bool ExceedsQuota() =>
-            !node.IsRemoved && (offset ?? End) + count is var end && end > Length && (ulong)end > Hold.MaxSize;
+        await Hold.AdmitAsync(writer, () => (offset ?? End) + count);
     }
 
     public void Write(EosClient writer, long offset, ReadOnlySpan<byte> bytes, bool isAppend) =>
@@ -134,6 +129,18 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         var changes = ChangesOf(writer);
         changes.Truncate(length, StoredVersion.Of(node.Stored), mayWait);
         if (!mayWait || changes.Kept > 0 || (length > 0 && Hold.WritesThrough))
+            await CommitLastAsync(hadChanges);
+    }
+
+    /// <summary>Makes the file at least so long. It comes after <see cref="AdmitAsync"/>.</summary>
+    public async Task ExtendAsync(EosClient writer, long length)
+    {
+        if (length <= Length)
+            return;
+
+        var hadChanges = Changes is not null;
+        ChangesOf(writer).Extend(length);
+        if (Hold.WritesThrough)
             await CommitLastAsync(hadChanges);
     }
 

@@ -177,12 +177,11 @@ internal sealed class OpenFiles(MountParts parts)
                 .Where(file => file.Hold.NeedsCheck)
                 .ToList()
                 .Select(file => LoggedAsync(file, file.Hold.CheckAsync)),
-            .. _handles
-                .Values.Where(handle => handle is { IsNoted: true, File.Hold.NeedsRenewal: true })
-                .GroupBy(handle => handle.File)
-                .ToList()
-                .Select(RenewAsync),
+            .. RenewHolds(hold => hold.NeedsRenewal),
         ];
+
+    /// <summary>Leases are about to end, so the instance must know the files that were opened under them.</summary>
+    public Task ReportOpensAsync() => Task.WhenAll(RenewHolds(hold => hold.IsUnreported));
 
     /// <summary>The mount ends: what programs have written is stored, and their locks end.</summary>
     public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
@@ -207,6 +206,13 @@ internal sealed class OpenFiles(MountParts parts)
             file.Readers.Add(handle.Reader);
         return _handles[id] = handle;
     }
+
+    private IEnumerable<Task> RenewHolds(Predicate<FileHold> isDue) =>
+        _handles
+            .Values.Where(handle => handle.IsNoted && isDue(handle.File.Hold))
+            .GroupBy(handle => handle.File)
+            .ToList()
+            .Select(RenewAsync);
 
     private Task RenewAsync(IGrouping<OpenFile, Handle> handles)
     {

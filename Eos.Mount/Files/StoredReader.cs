@@ -47,6 +47,9 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         }
     }
 
+    /// <summary>Takes an open that was made ahead.</summary>
+    public void Adopt(Redirect open) => (_version, _redirect) = (open.Entry, open);
+
     /// <summary>One try to begin the download of the whole file.</summary>
     public Task BeginAsync(Retries retries) => RequestAsync(0, (long)node.Stored.Size, retries);
 

@@ -22,12 +22,18 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
     /// <summary>
     /// `mkdir` and its like don't repeat their lookup. So that is refused only if the old path has the name too.
     /// </summary>
-    public async Task<Status> LookUpAsync(Node directory, string name, FuseRequest request)
+    /// <param name="missed">Is called if the directory is at its path, and does not have the name.</param>
+    public async Task<Status> LookUpAsync(Node directory, string name, FuseRequest request, Action missed)
     {
         var before = NodeTable.PathOf(directory);
         try
         {
             return await LookAsync();
+        }
+        catch (EosException missing) when (missing.Why == Errno.NoEntry && before == NodeTable.PathOf(directory))
+        {
+            missed();
+            throw;
         }
         catch (EosException moved) when (moved.Why == Errno.Stale)
         {

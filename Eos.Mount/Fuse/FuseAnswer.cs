@@ -16,7 +16,14 @@ internal sealed record FuseAttributes(
     Times Times,
     Instant Accessed,
     uint Device
-);
+)
+{
+    /// <inheritdoc cref="Api.Holes"/>
+    public string Holes { get; init; } = "";
+
+    public ulong DataBytes =>
+        Holes.Length == 0 ? Size : Size - (ulong)Api.Holes.Parse(Holes).Sum(hole => hole.End - hole.Start);
+}
 
 /// <summary>The body of an answer to the kernel. Its fields are written in the order of `linux/fuse.h`.</summary>
 internal sealed class FuseAnswer
@@ -60,7 +67,7 @@ internal sealed class FuseAnswer
     private FuseAnswer Add(FuseAttributes a)
     {
         ReadOnlySpan<Instant> times = [a.Accessed, a.Times.Modified, a.Times.Changed];
-        U64(a.Inode).U64(a.Size).U64((a.Size + 511) / 512);
+        U64(a.Inode).U64(a.Size).U64((a.DataBytes + 511) / 512);
         foreach (var time in times)
             U64((ulong)time.Seconds);
         foreach (var time in times)

@@ -22,6 +22,8 @@ internal static unsafe partial class Libc
 
     public static uint Gid => GetGid();
 
+    private static bool IsArm => RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
+
     private static bool WasInterrupted => (Errno)Marshal.GetLastPInvokeError() == Errno.Interrupted;
 
     /// <summary>Two connected sockets. Programs that this one starts inherit the second.</summary>
@@ -123,6 +125,12 @@ internal static unsafe partial class Libc
             : null;
     }
 
+    /// <summary>Gives this thread alone another effective uid. The C library's call would change all threads.</summary>
+    public static bool TryBecome(uint uid) => SystemCall(IsArm ? 147 : 117, -1, (nint)uid, -1) == 0;
+
+    /// <summary>`KEYCTL_GET_PERSISTENT`, into the keyring of this thread.</summary>
+    public static bool HasPersistentKeyring(uint uid) => SystemCall(IsArm ? 219 : 250, 22, (nint)uid, -1) > 0;
+
     public static SafeFileHandle FileInMemory() => new(MakeInMemory("eos-mount", CloseOnExec), ownsHandle: true);
 
     [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
@@ -169,6 +177,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "syslog", StringMarshalling = StringMarshalling.Utf8)]
     private static partial void SystemLog(int priority, string format, string text);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    private static partial nint SystemCall(nint number, nint first, nint second, nint third);
 
     [LibraryImport("libc", EntryPoint = "getuid")]
     private static partial uint GetUid();

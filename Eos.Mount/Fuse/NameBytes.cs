@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using Eos.Namespace;
 
 namespace Eos.Mount;
 
@@ -12,7 +14,10 @@ internal static class NameBytes
 {
     private const char Base = '\uef00',
         FirstEscape = '\uef80',
-        LastEscape = '\uefff';
+        LastEscape = '\uefff',
+        KeyEscape = Base;
+
+    private static readonly Regex EscapedLetter = new($"{KeyEscape}[0-9a-f]{{4}}");
 
     public static string ToText(ReadOnlySpan<byte> name)
     {
@@ -28,8 +33,20 @@ internal static class NameBytes
         return text.ToString();
     }
 
-    /// <summary>
-    /// Other protocols can store those characters too. They stay if their bytes would be another name.
+    /// <summary>A character that keys of attributes cannot have becomes U+EF00 and four hexadecimal digits.</summary>
+    public static string ToKey(string name) =>
+        string.Concat(
+            name.Select(letter => AttributeRules.IsOfKey(letter) ? $"{letter}" : $"{KeyEscape}{(int)letter:x4}")
+        );
+
+    /// <summary>Keys that other protocols have stored stay, if they would become another key.</summary>
+    public static string FromKey(string key)
+    {
+        var name = EscapedLetter.Replace(key, found => $"{(char)Convert.ToInt32(found.Value[1..], 16)}");
+        return ToKey(name) == key && !name.Contains('\0', StringComparison.Ordinal) ? name : key;
+    }
+
+    /// <summary>Other protocols can store those characters too. They stay if their bytes would be another name.
     /// </summary>
     public static byte[] ToBytes(string name)
     {

@@ -38,6 +38,8 @@ internal enum Opcode : uint
     Allocate = 43,
     ReadDirectory = 44,
     RenameWithFlags = 45,
+    Seek = 46,
+    CreateUnnamed = 51,
 }
 
 /// <summary>The flags of `open(2)` that matter here. They are the same on x64 and arm64.</summary>

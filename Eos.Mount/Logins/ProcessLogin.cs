@@ -23,11 +23,21 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
         if (Find("XrdSecsssENDORSEMENT") is { } key)
             return (new ProcessLogin(uid, "", key, ""), []);
 
-        var name = Find("KRB5CCNAME") ?? $"/tmp/krb5cc_{uid}";
-        var path = name.StartsWith("FILE:", StringComparison.Ordinal) ? name["FILE:".Length..] : name;
-        return path.StartsWith('/') && Gssapi.IsInstalled && ReadOwn($"/proc/{pid}/root{path}", uid) is { } cache
-            ? (new ProcessLogin(uid, "", "", Convert.ToHexString(SHA256.HashData(cache))), cache)
-            : null;
+        if (!Gssapi.IsInstalled)
+            return null;
+
+        var cache = Find("KRB5CCNAME") is { } named
+            ? ReadCache(named)
+            : ReadCache($"/tmp/krb5cc_{uid}") ?? ReadCache(KeptTickets.DefaultOf(uid) ?? "");
+        return cache is null
+            ? null
+            : (new ProcessLogin(uid, "", "", Convert.ToHexString(SHA256.HashData(cache))), cache);
+
+        byte[]? ReadCache(string name)
+        {
+            var path = name.StartsWith("FILE:", StringComparison.Ordinal) ? name["FILE:".Length..] : name;
+            return path.StartsWith('/') ? ReadOwn($"/proc/{pid}/root{path}", uid) : KeptTickets.Read(name, uid);
+        }
 
         string? Find(string variable) =>
             Array

@@ -141,7 +141,12 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
             install -o 4001 -m 600 {{first[^1].Item2![5..]}} cache; make 4001 a; make 4002 b
             cat {{second[^1].Item2![5..]}} > cache; make 4001 c
             echo damaged > cache; make 4001 d
-            echo $(stat -c %u m/a m/b m/c m/d) = $(id -u man) 99 $(id -u news) 99
+            ring() { setpriv --reuid $1 --regid $1 --clear-groups env KRB5CCNAME=KEYRING:persistent:4001 sh -ec "$2"; }
+            install -o 4001 -m 600 {{first[^1].Item2![5..]}} cache; install -m 644 $KRB5_CONFIG krb5.conf
+            export KRB5_CONFIG=$PWD/krb5.conf
+            ring 4001 'kvno --cached-only -c cache --out-cache $KRB5CCNAME $(klist cache | grep -o "krbtgt/.*") >&2'
+            ring 4001 'echo > m/e'; ring 4002 'echo > m/f'; ring 4001 kdestroy
+            echo $(stat -c %u m/[a-f]) = $(id -u man) 99 $(id -u news) 99 $(id -u man) 99
             """;
 
         var outcome = await Child.RunAsync(

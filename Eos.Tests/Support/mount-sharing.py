@@ -1,5 +1,5 @@
 """Programs that share files, for MountSharingTests. The first argument names a function; A and B are two mounts."""
-import errno, mmap, os, random, signal, subprocess, sys, time
+import ctypes, errno, mmap, os, random, signal, subprocess, sys, threading, time
 
 A, B, E = os.environ["A"], os.environ["B"], os.environ["E"]
 
@@ -128,6 +128,124 @@ def fenced(mount, worker):
     os.statvfs(mount)
     write(f"{mount}/f", b"third")
     assert read(f"{B}/f") == b"third"
+
+
+def fails(number, call, *arguments):
+    try:
+        call(*arguments)
+    except OSError as error:
+        assert error.errno == number, error
+    else:
+        raise AssertionError(f"{call.__name__} has succeeded")
+
+
+def granted():
+    """Three files are written in turn until the quota of 8 MB ends each. No close fails."""
+    sizes = {os.open(f"{A}/{name}", os.O_WRONLY | os.O_CREAT): 0 for name in "abc"}
+    writing = list(sizes)
+    while writing:
+        for file in list(writing):
+            try:
+                sizes[file] += os.write(file, b"x" * 50_000)
+            except OSError as error:
+                assert error.errno == errno.EDQUOT, error
+                writing.remove(file)
+        time.sleep(0.2)
+    for file in sizes:
+        os.close(file)
+    assert [len(read(f"{A}/{name}")) for name in "abc"] == list(sizes.values())
+    assert 2_000_000 < sum(sizes.values()) < 9_000_000, sizes
+
+
+def unnamed():
+    file = os.open(A, os.O_TMPFILE | os.O_RDWR, 0o640)
+    os.write(file, b"first")
+    os.fsync(file)
+    assert (os.fstat(file).st_nlink, os.pread(file, 9, 0), os.listdir(B)) == (0, b"first", [])
+    write(f"{B}/taken", b"theirs")
+    link = lambda name: os.link(str(file), f"{A}/{name}", src_dir_fd=os.open("/proc/self/fd", os.O_RDONLY))
+    fails(errno.EEXIST, link, "taken")
+    link("f")
+    assert (read(f"{B}/f"), os.stat(f"{B}/f").st_mode & 0o777, os.fstat(file).st_nlink) == (b"first", 0o640, 1)
+    os.write(file, b" second")
+    os.close(file)
+    assert (read(f"{B}/f"), read(f"{A}/f")) == (b"first second",) * 2
+    os.close(os.open(A, os.O_TMPFILE | os.O_WRONLY))
+    assert sorted(os.listdir(A)) == ["f", "taken"]
+
+
+def exchanged():
+    def exchange(one, other):
+        if ctypes.CDLL(None, use_errno=True).renameat2(-100, f"{A}/{one}".encode(), -100, f"{A}/{other}".encode(), 2):
+            raise OSError(ctypes.get_errno(), "renameat2")
+
+    for name in "d", "e":
+        os.mkdir(f"{A}/{name}")
+        write(f"{A}/{name}/in", name.encode())
+    write(f"{A}/one", b"1")
+    with open(f"{A}/two", "wb", buffering=0) as file:
+        file.write(b"2")
+        exchange("one", "two")
+        file.write(b"2")
+    exchange("d", "e")
+    time.sleep(2)
+    for mount in A, B:
+        assert [read(f"{mount}/{name}") for name in ("one", "two", "d/in", "e/in")] == [b"22", b"1", b"e", b"d"]
+    exchange("one", "d")
+    assert (read(f"{A}/one/in"), read(f"{A}/d")) == (b"e", b"22")
+    fails(errno.ENOENT, exchange, "two", "missing")
+    fails(errno.EINVAL, exchange, "two", "e/in")
+
+
+def sparse():
+    M = 1 << 20
+
+    def ranges(path):
+        with open(path, "rb") as file:
+            found, size = [0], os.fstat(file.fileno()).st_size
+            while found[-1] < size:
+                try:
+                    found.append(os.lseek(file.fileno(), found[-1], os.SEEK_DATA))
+                except OSError:
+                    break
+                found.append(os.lseek(file.fileno(), found[-1], os.SEEK_HOLE))
+            return [at / M for at in found[1:]], os.fstat(file.fileno()).st_blocks * 512 / M
+
+    for name, size in ("small", 8), ("large", 64):
+        with open(f"{A}/{name}", "wb", buffering=0) as file:
+            os.pwrite(file.fileno(), b"x" * M, M)
+            file.truncate(size * M)
+            assert ranges(f"{A}/{name}") == ([1, 2], 1)
+        assert ranges(f"{B}/{name}") == ([1, 2], 1)
+        with open(f"{B}/{name}", "r+b") as file:
+            os.pwrite(file.fileno(), b"y" * M, 4 * M)
+        with open(f"{B}/{name}", "ab") as file:
+            file.write(b"z" * M)
+        assert ranges(f"{A}/{name}") == ([1, 2, 4, 5, size, size + 1], 3)
+        subprocess.run(["cp", f"{A}/{name}", name], check=True)
+        assert read(name) == read(f"{B}/{name}")
+    eos("cp", "-", f"{E}/small", data=b"x" * M)
+    assert ranges(f"{A}/small") == ([0, 1], 1)
+
+
+def allocated():
+    write(f"{A}/f", b"first\n")
+    with open(f"{A}/f", "r+b") as file, open(f"{B}/f", "ab", buffering=0) as log:
+        appender = threading.Thread(target=lambda: [log.write(b"line of the other mount\n") for _ in range(100)])
+        appender.start()
+        while appender.is_alive():
+            os.posix_fallocate(file.fileno(), 0, len(read(f"{A}/f")) + 1)
+    assert read(f"{B}/f").count(b"line of the other mount\n") == 100
+
+
+def attributes():
+    values = {"user.a b=c": b"1", 'user."\n\u00a0': b"2", "user.binary": random.Random(1).randbytes(65536)}
+    write(f"{A}/f", b"")
+    for key, value in values.items():
+        os.setxattr(f"{A}/f", key, value)
+    assert {key: os.getxattr(f"{B}/f", key) for key in os.listxattr(f"{B}/f")} == values
+    os.removexattr(f"{A}/f", "user.a b=c")
+    fails(errno.ENODATA, os.getxattr, f"{B}/f", "user.a b=c")
 
 
 globals()[sys.argv[1]](*sys.argv[2:])

@@ -17,6 +17,7 @@ public static class ClientMessages
         .. KeyWire.Manifests,
         .. LeaseProtocol.Manifests,
         .. MountProtocol.Manifests,
+        .. PrefetchProtocol.Manifests,
         .. WorkflowProtocol.Manifests,
         .. GatewayOwnershipWire.Manifests,
         .. AdminWire.Manifests,

@@ -69,6 +69,54 @@ public static partial class GatewayProtocol
     {
         string IRequest.Command => "Tag";
     }
+
+    /// <summary>Describes a directory entry with the details that `ls -l` shows.</summary>
+    /// <param name="Id">The file id or directory id, depending on <paramref name="Kind"/>.</param>
+    /// <param name="Size">The size of a file, or the total size of all files below a directory, in bytes.</param>
+    /// <param name="Replicas">The number of locations of a file, or 1 for a directory.</param>
+    public sealed record Entry(
+        string Name,
+        EntryKind Kind,
+        ulong Id,
+        EntryAttributes Attributes,
+        ulong Size,
+        uint Replicas,
+        Checksum Checksum
+    )
+    {
+        /// <summary>Where a symbolic link points; empty for all else.</summary>
+        public string Target { get; init; } = "";
+
+        /// <summary>Of an erasure-coded file; 0 for all else.</summary>
+        public LayoutId Layout { get; init; }
+
+        /// <summary>A tape has a copy of the file.</summary>
+        public bool IsOnTape { get; init; }
+
+        /// <inheritdoc cref="FileRecord.Origin"/>
+        internal FileId Origin { get; init; }
+
+        /// <summary>Of a file: its names beside this one. Of a directory: its sub-directories.</summary>
+        internal ulong OtherLinks { get; init; }
+
+        /// <summary>It has names in several directories, so it may change while this one does not.</summary>
+        internal bool IsSpread { get; init; }
+
+        /// <inheritdoc cref="Api.Holes"/>
+        internal string Holes { get; init; } = "";
+
+        /// <inheritdoc cref="FileRecord.Accessed"/>
+        internal Instant Accessed { get; init; }
+
+        internal SpecialFile Special { get; init; }
+
+        /// <inheritdoc cref="Api.SetIds"/>
+        internal uint SetIds { get; init; }
+    }
+
+    /// <param name="Mode">Permission bits (07777).</param>
+    /// <param name="Extended">It has extended attributes.</param>
+    public readonly record struct EntryAttributes(uint Mode, Owner Owner, Times Times, bool Extended);
 }
 
 /// <summary>The bytes of requests for links, empty files and places.</summary>

@@ -37,6 +37,9 @@ public static partial class GatewayProtocol
         /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
         internal bool SkipsWorkflows { get; init; }
 
+        /// <summary>A mount has created it under its name, which is one of <see cref="TemporaryNames"/>.</summary>
+        internal bool IsTemporary { get; init; }
+
         string IRequest.Command => "Rm";
     }
 
@@ -68,6 +71,9 @@ public static partial class GatewayProtocol
 
         /// <summary>Only asks whether the entry could move if the new name were free. Nothing is changed.</summary>
         internal bool IsTrial { get; init; }
+
+        /// <summary>Both names exist, and change places. Nodes accept it from format 5 on.</summary>
+        internal bool IsExchange { get; init; }
 
         string IRequest.Command => "Rename";
 
@@ -351,49 +357,4 @@ public static partial class GatewayProtocol
         /// <summary>A symbolic link.</summary>
         Link = 3,
     }
-
-    /// <summary>Describes a directory entry with the details that `ls -l` shows.</summary>
-    /// <param name="Id">The file id or directory id, depending on <paramref name="Kind"/>.</param>
-    /// <param name="Size">The size of a file, or the total size of all files below a directory, in bytes.</param>
-    /// <param name="Replicas">The number of locations of a file, or 1 for a directory.</param>
-    public sealed record Entry(
-        string Name,
-        EntryKind Kind,
-        ulong Id,
-        EntryAttributes Attributes,
-        ulong Size,
-        uint Replicas,
-        Checksum Checksum
-    )
-    {
-        /// <summary>Where a symbolic link points; empty for all else.</summary>
-        public string Target { get; init; } = "";
-
-        /// <summary>Of an erasure-coded file; 0 for all else.</summary>
-        public LayoutId Layout { get; init; }
-
-        /// <summary>A tape has a copy of the file.</summary>
-        public bool IsOnTape { get; init; }
-
-        /// <inheritdoc cref="FileRecord.Origin"/>
-        internal FileId Origin { get; init; }
-
-        /// <summary>Of a file: its names beside this one. Of a directory: its sub-directories.</summary>
-        internal ulong OtherLinks { get; init; }
-
-        /// <summary>It has names in several directories, so it may change while this one does not.</summary>
-        internal bool IsSpread { get; init; }
-
-        /// <inheritdoc cref="FileRecord.Accessed"/>
-        internal Instant Accessed { get; init; }
-
-        internal SpecialFile Special { get; init; }
-
-        /// <inheritdoc cref="Api.SetIds"/>
-        internal uint SetIds { get; init; }
-    }
-
-    /// <param name="Mode">Permission bits (07777).</param>
-    /// <param name="Extended">It has extended attributes.</param>
-    public readonly record struct EntryAttributes(uint Mode, Owner Owner, Times Times, bool Extended);
 }

@@ -83,6 +83,7 @@ public static partial class GatewayWire
             w.UInt(34, v.Special.Device);
             w.UInt(40, v.SetIds);
             w.Flag(41, v.IsSpread);
+            w.Text(42, v.Holes);
         },
         r => new Entry(
             r.Text(1),
@@ -103,6 +104,7 @@ public static partial class GatewayWire
             Special = new SpecialFile(r.UInt32(33), r.UInt32(34)),
             SetIds = r.UInt32(40),
             IsSpread = r.Flag(41),
+            Holes = r.Text(42),
         }
     );
 

@@ -33,12 +33,14 @@ public static partial class GatewayWire
                     w.Text(2, m.Path);
                     w.Flag(12, m.IsForced);
                     w.Flag(14, m.SkipsWorkflows);
+                    w.Flag(15, m.IsTemporary);
                     w.Optional(13, m.Only?.Value);
                 },
                 r => new RemoveFile(HeadOf(r), r.Text(2))
                 {
                     IsForced = r.Flag(12),
                     Only = FileOf(r, 13),
+                    IsTemporary = r.Flag(15),
                     SkipsWorkflows = r.Flag(14),
                 }
             ),
@@ -60,8 +62,14 @@ public static partial class GatewayWire
                     w.Flag(4, m.Overwrite);
                     w.Flag(5, m.IsExact);
                     w.Flag(6, m.IsTrial);
+                    w.Flag(7, m.IsExchange);
                 },
-                r => new Rename(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { IsExact = r.Flag(5), IsTrial = r.Flag(6) }
+                r => new Rename(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4))
+                {
+                    IsExact = r.Flag(5),
+                    IsTrial = r.Flag(6),
+                    IsExchange = r.Flag(7),
+                }
             ),
             Request<OpenWrite>(
                 "gw.open-write",

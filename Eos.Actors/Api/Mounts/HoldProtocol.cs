@@ -40,12 +40,27 @@ internal sealed record OpenHandle(string Ticket, FileId File)
             w.Text(1, v.Ticket);
             w.UInt(2, v.File.Value);
             w.Part(3, FileSettings.Codec, v.Settings);
+            w.Text(4, v.Unwritten);
+            w.Flag(5, v.IsFirstUpload);
         },
-        r => new OpenHandle(r.Text(1), new FileId(r.UInt(2))) { Settings = r.OptionalPart(3, FileSettings.Codec) }
+        r => new OpenHandle(r.Text(1), new FileId(r.UInt(2)))
+        {
+            Settings = r.OptionalPart(3, FileSettings.Codec),
+            Unwritten = r.Text(4),
+            IsFirstUpload = r.Flag(5),
+        }
     );
 
     /// <summary>What an upload sets with its commit, if the caller may change the mode. Null: nothing.</summary>
     public FileSettings? Settings { get; init; }
+
+    /// <summary>
+    /// Ranges that an upload fills with zeros, or that an update leaves alone, as <see cref="Holes"/>.
+    /// </summary>
+    public string Unwritten { get; init; } = "";
+
+    /// <summary>The mount has created the file and sent no bytes for it, so the upload may take its id.</summary>
+    public bool IsFirstUpload { get; init; }
 }
 
 /// <summary>Attributes that a program has set while it was writing a new file. Null: that one stays.</summary>
@@ -91,6 +106,11 @@ internal static class HoldProtocol
         /// <summary>The size up to which the owner's quota lets the file grow; null: any, or not requested.</summary>
         public ulong? MaxSize { get; init; }
 
+        /// <summary>
+        /// The size up to which the ticket guarantees a commit; null: it guarantees none, or needs not.
+        /// </summary>
+        public ulong? Granted { get; init; }
+
         /// <summary>The caller may send <see cref="FileSettings"/> with an upload.</summary>
         public bool TakesSettings { get; init; }
 
@@ -134,6 +154,7 @@ internal static class HoldProtocol
                     w.Flag(7, m.TakesSettings);
                     w.Flag(8, m.HasMoved);
                     w.Flag(9, m.IsRemoved);
+                    w.Optional(10, m.Granted);
                 },
                 r => new FileHeld(GatewayWire.OpOf(r), r.Part(2, GatewayWire.EntryCodec), r.Text(3), (Rights)r.UInt(4))
                 {
@@ -142,6 +163,7 @@ internal static class HoldProtocol
                     TakesSettings = r.Flag(7),
                     HasMoved = r.Flag(8),
                     IsRemoved = r.Flag(9),
+                    Granted = r.Optional(10),
                 }
             ),
         ];

@@ -15,6 +15,12 @@ internal static class LeaseProtocol
     /// <summary>The most leases that one renewal or its answer names in a list.</summary>
     public const int MaxInMessage = 2000;
 
+    /// <summary>Stands for the configuration of the instance, whose changes recall this lease.</summary>
+    public const ulong Configuration = 0;
+
+    /// <summary>A mount relies on binding leases for so long after the time up to which it knows all changes.</summary>
+    public static readonly TimeSpan BindingTime = TimeSpan.FromSeconds(1);
+
     /// <summary>The mount knows a directory as it was at this position, or later.</summary>
     public sealed record Lease(ulong Directory, ulong Since);
 
@@ -28,7 +34,11 @@ internal static class LeaseProtocol
         ulong Number,
         ImmutableArray<Lease> Taken,
         ImmutableArray<ulong> GivenUp
-    );
+    )
+    {
+        /// <summary>The mount confirms recalls at once, and asks for <see cref="Terms.IsBinding"/>.</summary>
+        public bool Binds { get; init; }
+    }
 
     /// <param name="Epoch">With a new one, all leases end. 0: there are none now.</param>
     /// <param name="Lag">Changes that were stored so long ago, or later, may not be counted yet.</param>
@@ -38,10 +48,24 @@ internal static class LeaseProtocol
 
         /// <summary>Why an administrator ends the mount; empty: he does not.</summary>
         public string Eviction { get; init; } = "";
+
+        /// <summary>No change under a lease is acknowledged before the mount has confirmed its recall.</summary>
+        public bool IsBinding { get; init; }
+
+        /// <summary>A change waits for the next renewal, which confirms this answer.</summary>
+        public bool IsAwaited { get; init; }
     }
 
     /// <summary>Answered <see cref="Renewed"/>.</summary>
     public sealed record Renew(Head Head, Renewal Renewal) : ILook
+    {
+        string IRequest.Command => "Leases";
+
+        ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
+    }
+
+    /// <summary>Answered <see cref="Done"/> when a change waits for the mount, else soon with ETIMEDOUT.</summary>
+    public sealed record AwaitRecall(Head Head, ulong Mount) : ILook
     {
         string IRequest.Command => "Leases";
 
@@ -76,11 +100,20 @@ internal static class LeaseProtocol
                     w.UInt(5, m.Renewal.Number);
                     w.Parts(6, LeaseCodec, m.Renewal.Taken);
                     w.UInts(7, m.Renewal.GivenUp);
+                    w.Flag(8, m.Renewal.Binds);
                 },
                 r => new Renew(
                     GatewayWire.HeadOf(r),
                     new Renewal(r.UInt(2), r.Text(3), r.UInt(4), r.UInt(5), r.Parts(6, LeaseCodec), r.UInts(7))
+                    {
+                        Binds = r.Flag(8),
+                    }
                 )
+            ),
+            GatewayWire.Request<AwaitRecall>(
+                "gw.await-recall",
+                (m, w) => w.UInt(2, m.Mount),
+                r => new AwaitRecall(GatewayWire.HeadOf(r), r.UInt(2))
             ),
             Manifest.Create<Renewed>(
                 "gw.leases-renewed",
@@ -93,10 +126,17 @@ internal static class LeaseProtocol
                     w.UInts(5, m.Terms.Recalled);
                     w.Text(6, m.Terms.Eviction);
                     w.Flag(7, m.HasOpenState);
+                    w.Flag(8, m.Terms.IsBinding);
+                    w.Flag(9, m.Terms.IsAwaited);
                 },
                 r => new Renewed(
                     r.Part(1, KernelShapes.Op),
-                    new Terms(r.UInt(2), r.UInt(3), new TimeSpan(r.Int(4)), r.UInts(5)) { Eviction = r.Text(6) }
+                    new Terms(r.UInt(2), r.UInt(3), new TimeSpan(r.Int(4)), r.UInts(5))
+                    {
+                        Eviction = r.Text(6),
+                        IsBinding = r.Flag(8),
+                        IsAwaited = r.Flag(9),
+                    }
                 )
                 {
                     HasOpenState = r.Flag(7),

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Text;
@@ -27,6 +28,9 @@ public static class AttributeRules
     /// fit into the journal.
     /// </summary>
     public const int MaxAll = 256 << 10;
+
+    /// <summary>Values that are not text are written in Base64 behind this, as EOS does.</summary>
+    internal const string BinaryPrefix = "base64:";
 
     private const int MaxKey = 255;
 
@@ -256,9 +260,15 @@ public static class AttributeRules
     }
 
     private static Refusal? ValidateLength(string key, string value) =>
-        Encoding.UTF8.GetByteCount(value) is > MaxValue and var length
+        Encoding.UTF8.GetByteCount(value) is > MaxValue and var length && !IsBinaryWithin(value)
             ? new Refusal(Errno.Invalid, $"the value of '{key}' has {length} bytes, the limit is {MaxValue}")
             : null;
+
+    /// <summary>A binary value counts by its decoded bytes.</summary>
+    private static bool IsBinaryWithin(string value) =>
+        value.StartsWith(BinaryPrefix, StringComparison.Ordinal)
+        && Base64.IsValid(value.AsSpan(BinaryPrefix.Length), out var length)
+        && length <= MaxValue;
 
     /// <summary>Entries that have more already may have less.</summary>
     private static Refusal? ValidateSize(
@@ -274,9 +284,12 @@ public static class AttributeRules
             .Where(a => !OfRecycleBin.Contains(a.Key))
             .Sum(a => (long)Encoding.UTF8.GetByteCount(a.Key) + Encoding.UTF8.GetByteCount(a.Value));
 
+    internal static bool IsOfKey(char letter) =>
+        !(char.IsWhiteSpace(letter) || char.IsControl(letter) || letter is '=' or '"');
+
     internal static bool IsKey(string key) =>
         key.Length <= MaxKey
-        && !key.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter) || letter is '=' or '"')
+        && key.All(IsOfKey)
         && (
             (key.StartsWith("sys.", StringComparison.Ordinal) && key.Length > 4)
             || (key.StartsWith("user.", StringComparison.Ordinal) && key.Length > 5)

@@ -97,6 +97,22 @@ public static class EntryRules
             : decision;
     }
 
+    /// <summary>EINVAL for files with versions, whose directory has the name of its file.</summary>
+    internal static Decision Exchange(DirectoryState s, PosixProtocol.Exchange c, Facts facts)
+    {
+        foreach (var name in (string[])[c.One, c.Other])
+        {
+            if (s.Entries.Find(name) is not { } entry)
+                return c.Refuse(Errno.NoEntry, $"no such file or directory '{name}'");
+            if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, entry) is { } denied)
+                return c.Refuse(denied);
+            if (!EntryRoles.OfName(name).IsListed() || s.Entries.Find(HiddenNames.VersionsOf(name)) is not null)
+                return c.Refuse(Errno.Invalid, $"'{name}' is a hidden name, or has versions");
+        }
+
+        return Decision.Accept(new PosixProtocol.Exchanged(c.StampAt(facts), c.One, c.Other), c.Done());
+    }
+
     private static bool IsPublication(Rename c) =>
         EntryRoles.OfName(c.From).IsUnfinished() && !EntryRoles.OfName(c.To).IsUnfinished();
 

@@ -65,6 +65,7 @@ public static class EntryShapes
             w.Flag(20, v.IsHeldOpen);
             w.Flag(30, v.Continues);
             w.Flag(45, v.IsAppend);
+            w.Text(49, v.Unwritten);
             w.Part(46, FileSettings.Codec, v.Settings);
             w.Part(47, BucketRules.Codec, v.Bucket);
             w.Optional(48, v.Preserves?.Value);
@@ -85,6 +86,7 @@ public static class EntryShapes
             IsHeldOpen = r.Flag(20),
             Continues = r.Flag(30),
             IsAppend = r.Flag(45),
+            Unwritten = r.Text(49),
             Settings = r.OptionalPart(46, FileSettings.Codec),
             Bucket = r.OptionalPart(47, BucketRules.Codec),
             Preserves = r.Optional(48) is { } copy ? new FileId(copy) : null,

@@ -341,7 +341,7 @@ public static class OpenRules
 
     private static bool HadFile(DirectoryState s, FstProtocol.CommitFile c) =>
         s.Away.Contains(c.File)
-        || s.Outbox.Values.Any(handover => handover.File.Id == c.File)
+        || s.Outbox.Values.Any(handover => handover.File.Id == c.File && !RewriteRules.IsUnfilled(handover.File))
         || s.Unlinked.Values.Any(files => files.Contains(c.File));
 
     private static Decision Refuse(FstProtocol.CommitFile c, Refusal refusal) =>

@@ -111,7 +111,7 @@ internal static class OpenStateRules
     }
 
     /// <summary>
-    /// Whether the events may wait for the directory's next write, and end no lease. Mounts repeat them.
+    /// Whether the events may wait for the directory's next write. Mounts repeat them.
     /// </summary>
     public static bool AreSoft(ImmutableArray<IEvent> events) => events is [OpenStateSet { IsUrgent: false }];
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -31,6 +32,19 @@ internal static class RewriteRules
         file is { Content.Size: 0, Attributes.IsEmpty: true }
         && OwnershipRules.MayChangeMode(caller, directory, file) is null
         && !AttributeRules.Effective(caller, directory).ContainsKey(OwnershipRules.MaskKey);
+
+    /// <summary>
+    /// A mount's first upload into its new file takes that file's id. No replica has had the id, and nobody else has
+    /// opened the file.
+    /// </summary>
+    public static bool KeepsId(Gateway.GatewayProtocol.Head head, [NotNullWhen(true)] FileRecord? held) =>
+        head.Open is { IsFirstUpload: true }
+        && held is not null
+        && IsUnfilled(held)
+        && held.Opened?.IsDelegatedTo(Kernel.MountIds.Of(head.Op)) == true;
+
+    /// <summary>No upload has stored bytes under the file's id.</summary>
+    public static bool IsUnfilled(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true, Drops: 0 };
 
     /// <summary>Drops settings that are not allowed. The mount then sends them by themselves.</summary>
     public static OpenPlan CheckSettings(
@@ -80,7 +94,7 @@ internal static class RewriteRules
             SetIds = uploaded.Content.Size == 0 && old.Content.Size == 0 ? old.SetIds : 0,
             Accessed = old.Accessed,
             Opened = old.Opened is { } state && !isOldKept ? state with { Successor = default } : null,
-            Origin = isOldKept ? default : new Kernel.FileId(old.Inode),
+            Origin = isOldKept || old.Inode == uploaded.Id.Value ? default : new Kernel.FileId(old.Inode),
             Attributes = uploaded.Attributes.SetItems(
                 old.Attributes.Where(attribute => attribute.Key is EntryAcl.SysKey or EntryAcl.UserKey)
             ),

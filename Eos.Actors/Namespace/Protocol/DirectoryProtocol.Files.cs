@@ -68,6 +68,9 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.IsAppend"/>
         internal bool IsAppend { get; init; }
 
+        /// <inheritdoc cref="OpenHandle.Unwritten"/>
+        internal string Unwritten { get; init; } = "";
+
         /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>; null: it is a plain file.</summary>
         internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 

@@ -7,7 +7,7 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What directories do for mounts: times and locks.</summary>
+/// <summary>What directories do for mounts: times, locks, and the exchange of names.</summary>
 internal static class PosixProtocol
 {
     /// <summary>Of a file, or of the directory itself (name empty). Null: the time stays.</summary>
@@ -25,6 +25,22 @@ internal static class PosixProtocol
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => RangeLockRules.Set(directory, this, facts);
+    }
+
+    public sealed record Exchange(DirectoryId Directory, Call Call, string One, string Other) : ICommand
+    {
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [One, Other];
+
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.Exchange(directory, this, facts);
+    }
+
+    public sealed record Exchanged(Stamp Stamp, string One, string Other) : IDoneEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithExchanged(this);
+
+        Touched IEvent.TouchedIn(DirectoryState before) => new() { Names = [One, Other] };
     }
 
     public sealed record TimesSet(Stamp Stamp, string Name, Instant? Accessed, Instant? Modified) : IDoneEvent
@@ -73,6 +89,24 @@ internal static class PosixProtocol
                     w.Part(5, LockClaim.Codec, m.Claim);
                 },
                 r => new SetLocks(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)), r.Part(5, LockClaim.Codec))
+            ),
+            Command<Exchange>(
+                "dir.exchange",
+                (m, w) =>
+                {
+                    w.Text(3, m.One);
+                    w.Text(4, m.Other);
+                },
+                r => new Exchange(To(r), CallOf(r), r.Text(3), r.Text(4))
+            ),
+            Event<Exchanged>(
+                "dir.e.exchanged",
+                (m, w) =>
+                {
+                    w.Text(2, m.One);
+                    w.Text(3, m.Other);
+                },
+                r => new Exchanged(At(r), r.Text(2), r.Text(3))
             ),
             Event<TimesSet>(
                 "dir.e.times-set",

@@ -19,6 +19,7 @@ public sealed partial record DirectoryState
             file with
             {
                 Content = content,
+                Holes = "",
                 Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
             }
         ).WithDropsOf(file.Content.Locations);
@@ -60,7 +61,7 @@ public sealed partial record DirectoryState
         if (FindFile(x.Name, x.File) is not { } entry)
             return this;
         var content = entry.File.Content with { Size = x.Size, Checksum = x.Checksum };
-        return WithRecord(entry, entry.File.ChangedAt(x.Stamp.At) with { Content = content });
+        return WithRecord(entry, entry.File.ChangedAt(x.Stamp.At) with { Content = content, Holes = "" });
     }
 
     internal DirectoryState WithLayout(LayoutChanged x)

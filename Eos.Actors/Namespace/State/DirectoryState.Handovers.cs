@@ -34,7 +34,7 @@ public sealed partial record DirectoryState
             return WithoutEntry(name);
         if (FindFile(name, leaves.File.Id) is not { } entry)
             return this;
-        var next = WithDeparted(entry.File.Id, at)
+        var next = WithDeparted(entry.File, at)
             .WithoutName(entry)
             .WithoutDeletionsOf(entry.File.Id, leaves.Unlinked)
             .WithLeaving(leaves);
@@ -49,8 +49,11 @@ public sealed partial record DirectoryState
         };
 
     /// <summary>The file has left; those that left long ago are forgotten.</summary>
-    private DirectoryState WithDeparted(FileId file, Instant at)
+    private DirectoryState WithDeparted(FileRecord file, Instant at)
     {
+        if (file.Opened is not null && RewriteRules.IsUnfilled(file))
+            return this; // the commit of its first bytes must not count as repeated
+
         var departed = Departed;
         var away = Away;
         while (!departed.IsEmpty && departed.Peek().At + Outcomes.Keep < at)
@@ -58,7 +61,7 @@ public sealed partial record DirectoryState
             departed = departed.Dequeue(out var old);
             away = away.Remove(old.File);
         }
-        return this with { Departed = departed.Enqueue((file, at)), Away = away.Add(file) };
+        return this with { Departed = departed.Enqueue((file.Id, at)), Away = away.Add(file.Id) };
     }
 
     /// <summary>

@@ -34,7 +34,7 @@ public sealed partial record DirectoryState
             return this; // as in FindFile
         var left = Departing(entry);
         var next = left is FileEntry file
-            ? WithDeparted(file.File.Id, x.Stamp.At).WithoutDeletionsOf(file.File.Id, file.Unlinked)
+            ? WithDeparted(file.File, x.Stamp.At).WithoutDeletionsOf(file.File.Id, file.Unlinked)
             : this;
         var outcome = new MoveOutcome(x.Stamp.Op, left, x.Target, x.NewName, HasRows: true, Errno.None, "");
         return next.WithoutName(entry).WithMove(outcome);

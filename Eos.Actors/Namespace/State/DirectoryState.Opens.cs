@@ -82,7 +82,7 @@ public sealed partial record DirectoryState
             var left = open.Plan.LeftBehind(x.Locations);
             var updated = answered
                 .WithoutOpen(x.Open)
-                .WithRecord(there, Updated(Marked(there.File, open), x, left).WithDropsOf(left))
+                .WithRecord(there, Updated(Marked(there.File, open, x.Size), x, left).WithDropsOf(left))
                 .WithUnlinked(open.File, left);
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
@@ -98,6 +98,8 @@ public sealed partial record DirectoryState
                 ? open.Plan.OfNewKey ?? ImmutableSortedDictionary<string, string>.Empty
                 : AttributeRules.InheritedFrom(old)
         );
+        if (open.Plan.Unwritten.Length > 0)
+            file = file with { Holes = Holes.After("", 0, open.Plan.Unwritten, x.Size) };
         if (open.Plan.Headers is { } headers)
             file = file with { Attributes = file.Attributes.SetItems(headers) };
         file = PosixCreation.Committed(Self!, old, file, open.Plan.Headers?.ContainsKey(PosixRules.Key) == true);
@@ -106,19 +108,26 @@ public sealed partial record DirectoryState
         file = open.Plan.Settings?.ApplyTo(file) ?? file;
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
-        return cleared
+        var stored = cleared
             .WithEntry(new FileEntry(open.Name, file.WithDropsOf(unused)))
-            .WithUnlinked(file.Id, unused)
-            .ModifiedAt(x.Stamp.At);
+            .WithUnlinked(file.Id, unused);
+
+        // A mount's write changes no name. Sync clients find it by the directory's time, where that is passed up.
+        return open.Plan is { Continues: true, IsHeldOpen: true } && !PassesChanges
+            ? stored
+            : stored.ModifiedAt(x.Stamp.At);
     }
 
-    private static FileRecord Marked(FileRecord file, OpenRecord open) =>
+    private static FileRecord Marked(FileRecord file, OpenRecord open, ulong size) =>
         open.Plan.IsAppend
             ? file with
             {
                 Appends = AppendMarks.Add(file.Appends, file.Content.Size, open.Id, byMount: open.Plan.IsHeldOpen),
             }
-            : file;
+            : file with
+            {
+                Holes = Holes.After(file.Holes, file.Content.Size, open.Plan.Unwritten, size),
+            };
 
     private static FileRecord Updated(FileRecord file, FileCommitted x, ImmutableArray<FsId> left) =>
         file with

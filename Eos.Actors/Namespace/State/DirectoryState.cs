@@ -156,6 +156,23 @@ public sealed partial record DirectoryState
         return cleared with { Entries = cleared.Entries.Remove(x.From).Set(renamed with { Name = x.To }) };
     }
 
+    internal DirectoryState WithExchanged(PosixProtocol.Exchanged x)
+    {
+        if (Entries.Find(x.One) is not { } one || Entries.Find(x.Other) is not { } other)
+            return this; // as in FindFile
+
+        return ModifiedAt(x.Stamp.At) with
+        {
+            Entries = Entries.Set(Named(one, x.Other)).Set(Named(other, x.One)),
+        };
+
+        DirectoryEntry Named(DirectoryEntry entry, string name) =>
+            (entry is FileEntry file ? file with { File = file.File.ChangedAt(x.Stamp.At) } : entry) with
+            {
+                Name = name,
+            };
+    }
+
     // replicas
 
     /// <summary>One replica of a file comes, one goes, or both. What goes waits to be deleted.</summary>

@@ -19,7 +19,14 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
             return Refuse(Errno.TooBig, $"a renewal names at most {MaxInMessage} leases");
 
         var place = string.Concat(renewal.Place.EnumerateRunes().Take(LongestPlace));
-        var grant = new KeeperProtocol.Grant(renewal with { Place = place }, Who.Uid, Who.Host);
+
+        // A listing does not show mapped and routed names.
+        var binds =
+            renewal.Binds
+            && Facts.Format >= Levels.OfOpenState
+            && Facts.Instance().Section(PathMap.Section).IsEmpty
+            && Facts.Instance().Section(Endpoint.Section).IsEmpty;
+        var grant = new KeeperProtocol.Grant(renewal with { Place = place, Binds = binds }, Who.Uid, Who.Host);
         var replies = await Context.AskNodesAsync(
             KeeperProtocol.Name,
             grant,

@@ -21,6 +21,9 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
 
     private readonly Head _head = head;
 
+    /// <summary>The size up to which a mount's file is stored, whatever the quota says by now.</summary>
+    internal ulong Granted { get; init; }
+
     /// <summary>Filesystems that this request has found out to refuse connections.</summary>
     protected ImmutableHashSet<FsId> Lost { get; private set; } = [];
 

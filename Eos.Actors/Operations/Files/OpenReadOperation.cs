@@ -26,6 +26,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     /// <summary>The file is open already; null: it is found by its path, and rights are judged.</summary>
     internal HeldFile? Held { get; init; }
 
+    /// <summary>Nobody may ever read the file, so it is refused if its open would have any effect.</summary>
+    internal bool IsPrefetch { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
@@ -36,7 +39,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var (options, bad) = RequestOptions.ParseToRead(request.Options);
         if (bad is not null)
             return Refuse(bad, path);
-        var ((real, found), end) = await LookAtAsync(path, follow: true);
+        var ((real, found), end) = await LookAtAsync(path, follow: !IsPrefetch);
         if (end is not null)
             return end;
         if (Limits.Denials.Object(real, "GetObject") is { } byPolicy)
@@ -61,6 +64,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         if (LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now) is { } locked)
             return Refuse(locked, path);
 
+        if (IsPrefetch && !await MayPrefetchAsync(found, file.File))
+            return Refuse(Errno.NotSupported, $"{path}: needs an open of its own");
         if (file.Name.Length > 0 && FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
             return recalled;
         if (file.File.IsOffline())
@@ -75,6 +80,13 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var answer = RedirectTo(path, found.Self, file.File, options, holders, client);
         if (answer is not Redirect redirect)
             return answer;
+        if (IsPrefetch)
+            return client.TellsClose
+                ? Refuse(Errno.NotSupported, $"{path}: its close is reported")
+                : redirect with
+                {
+                    Entry = EntryListing.ToEntry(path.Name, file.File),
+                };
         if (Held is null && EventsOf(Who, options) is { } events)
             if (await events.FireAsync(WorkflowNames.Open, real, found.Self, file.File) is { } failure)
                 return failure;
@@ -86,6 +98,15 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         };
         return request.TakesBytes ? await WithBytesAsync(redirect, path.Name, file.File) : redirect;
     }
+
+    private async Task<bool> MayPrefetchAsync(DirectoryProtocol.Found found, FileRecord file) =>
+        file is { Content.Size: > 0 and <= Capability.SmallBytes, Opened: null or { Delegation: null } }
+        && !file.IsOffline()
+        && FindDueResolution(found, file) is null
+        && (
+            EventsOf(Who, RequestOptions.None) is not { } events
+            || !await events.HasAsync(WorkflowNames.Open, found.Self)
+        );
 
     private async Task<Redirect> WithBytesAsync(Redirect redirect, string name, FileRecord file)
     {
@@ -115,20 +136,28 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     /// </summary>
     private void NoteAccess(DirectoryProtocol.Found found, FileEntry file)
     {
-        var attributes = AttributeRules.Effective(Caller, found.Self);
-        var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
-        var ofSpace = Facts.View().Configuration.SpaceKeys(space).GetValueOrDefault(AccessTimeRules.SpaceKey);
-        if (
-            AccessTimeRules.Resolution(attributes, ofSpace) is not { } resolution
-            || !AccessTimeRules.IsDue(file.File, resolution, Facts.Now)
-        )
+        if (FindDueResolution(found, file.File) is not { } resolution)
             return;
+
         var stalls = AccessBook.Parse(Facts.Instance()).Stalls;
         if (stalls.ContainsKey("*") || stalls.ContainsKey("w:*"))
             return;
         Context.TellDirectory(
             new DirectoryProtocol.NoteAccess(found.Directory, Facts.NewOp(), file.Name, file.File.Id, resolution)
         );
+    }
+
+    /// <returns>Null: the time of access is not recorded, or is recent enough.</returns>
+    private TimeSpan? FindDueResolution(DirectoryProtocol.Found found, FileRecord file)
+    {
+        var attributes = AttributeRules.Effective(Caller, found.Self);
+        var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
+        var ofSpace = Facts.View().Configuration.SpaceKeys(space).GetValueOrDefault(AccessTimeRules.SpaceKey);
+        return
+            AccessTimeRules.Resolution(attributes, ofSpace) is { } resolution
+            && AccessTimeRules.IsDue(file, resolution, Facts.Now)
+            ? resolution
+            : null;
     }
 
     /// <summary>What the client does not want to read from.</summary>

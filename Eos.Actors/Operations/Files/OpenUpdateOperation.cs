@@ -79,7 +79,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var capability = CapabilityFor(path, found, file, places) with
         {
             Pace = Pace(space, attributes, RequestOptions.None, writes: true),
-            Allowed = left is { } volume ? file.Content.Size + file.Content.Layout.LogicalOf(volume) : null,
+            Allowed = left is { } volume
+                ? Math.Max(Granted, file.Content.Size + file.Content.Layout.LogicalOf(volume))
+                : null,
         };
         if (isLook)
             return RedirectTo(capability.ToReadBasis());
@@ -129,6 +131,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Limit = capability.Allowed,
             IsHeldOpen = Held is not null,
             IsAppend = request.IsAppend,
+            Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Bucket = bucket,
             Preserves = copy,
         };

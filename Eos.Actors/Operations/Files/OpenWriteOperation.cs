@@ -103,18 +103,19 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             await MeasurePartsAsync(directory, choice.Layout)
         );
         // A user who is over quota can still shrink a file. A version of it stays, so then it must become empty.
-        var unchanged = versions > 0 || bucket is { IsEnabled: true } ? 0 : Held?.Content.Size;
+        var keepsOld = Held?.Content.Size > 0 && (versions > 0 || bucket is { IsEnabled: true });
+        var unchanged = keepsOld ? 0 : Math.Max(Granted, Held?.Content.Size ?? 0);
         if (exceeded is not null && (Held is null || request.Size > unchanged))
             return Refuse(exceeded, path);
         left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name, versions > 0) ?? left;
 
-        var plan = await PlanAsync(choice, chosen, options, versions) with
+        var plan = await PlanAsync(choice, chosen, options, versions, bucket) with
         {
             Booking = booking,
             Bucket = bucket,
             Limit =
                 exceeded is not null ? unchanged
-                : left is { } volume ? choice.Layout.LogicalOf(volume)
+                : left is { } volume ? Math.Max(unchanged, choice.Layout.LogicalOf(volume))
                 : null,
         };
         if (CopiedPermissions.AreAskedFor(request.Options))
@@ -224,12 +225,16 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         LayoutChoice choice,
         ImmutableArray<FsId> chosen,
         RequestOptions options,
-        int versions
+        int versions,
+        BucketRules? bucket
     )
     {
         var folder =
             versions > 0 ? new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory)) : default;
-        var file = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        var file =
+            bucket is null && IsSmall(options) && RewriteRules.KeepsId(request.Head, Held)
+                ? Held.Id
+                : new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
         return new DirectoryProtocol.OpenPlan(file, choice.Layout, chosen, request.Size ?? options.TargetSize)
         {
             Versions = versions > 0 ? new DirectoryProtocol.VersionPlan(folder, versions) : null,
@@ -237,6 +242,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Mode = request.Mode,
             Continues = request is { Continues: true, Replaces: not null },
             IsHeldOpen = Held is not null,
+            Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Settings = Held is null || Facts.IsAudited ? null : request.Head.Open?.Settings,
             OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
             Headers =

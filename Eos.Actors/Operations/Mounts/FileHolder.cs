@@ -12,6 +12,15 @@ namespace Eos.Operations;
 internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head with { Anchors = [] }, HeldFileOperation.Finder, facts, context)
 {
+    /// <summary>
+    /// A file is granted this part of the quota that is left, or at least <see cref="MinGrant"/> bytes.
+    /// </summary>
+    private const ulong GrantDivisor = 8,
+        MinGrant = 64 << 10;
+
+    /// <summary>The ticket whose grant a new one takes over; null: there is none.</summary>
+    public OpenTicket? Earlier { get; init; }
+
     /// <summary>Ends the delegation of another mount before a file is opened.</summary>
     /// <returns>What to answer while that lasts. Null: the file can be opened.</returns>
     public static IFinal? Recall(
@@ -54,7 +63,19 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
 
     public async Task<FileHeld> DescribeAsync(EosPath? path, FileRecord file, Rights rights, bool asksQuota)
     {
-        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Life);
+        var size = file.Content.Size;
+        var left = asksQuota && holder.Uid != 0 && path is not null ? await AskBytesLeftAsync(path, file) : null;
+        var granted =
+            left is { } bytes && rights.HasFlag(Rights.Write)
+                ? size + Math.Min(bytes, Math.Max(bytes / GrantDivisor, MinGrant))
+                : default(ulong?);
+
+        // What is buffered already was granted by the earlier ticket.
+        var kept = Earlier?.GrantedAt(Facts.Now) ?? 0;
+        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Life)
+        {
+            Grant = granted >= kept ? (granted.Value, Facts.Now + OpenTicket.GrantLife) : Earlier?.Grant ?? default,
+        };
         var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
         return new FileHeld(
             Op,
@@ -64,7 +85,8 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         )
         {
             IsDelegated = file.Opened?.IsDelegatedTo(MountIds.Of(Op)) == true,
-            MaxSize = asksQuota && holder.Uid != 0 && path is not null ? await AskMaxSizeAsync(path, file) : null,
+            MaxSize = size + left,
+            Granted = granted,
         };
     }
 
@@ -79,14 +101,14 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         OperationFacts facts
     ) => new(directory, new(facts.NewOp(), 0, Caller.Root), name, file.Id, kind, MountIds.Of(op));
 
-    private async Task<ulong?> AskMaxSizeAsync(EosPath path, FileRecord file)
+    private async Task<ulong?> AskBytesLeftAsync(EosPath path, FileRecord file)
     {
         if (await KnowAsync(path.Parent) is not ({ } directory, null) || directory.DeepestQuotaNode is null)
             return null;
         var attributes = await EffectiveAsync(directory.Record);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
         return await Quota.AskVolumeLeftAsync(directory, space, file.Owner) is { } left
-            ? file.Content.Size + file.Content.Layout.LogicalOf(left)
+            ? file.Content.Layout.LogicalOf(left)
             : null;
     }
 }

@@ -14,6 +14,9 @@ internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant 
     /// <summary>Each renewal gives a new ticket, so this bounds only the silence of a mount.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromHours(1);
 
+    /// <summary>Buffered writes are committed well within this time.</summary>
+    public static readonly TimeSpan GrantLife = TimeSpan.FromMinutes(3);
+
     private static readonly Shape<OpenTicket> Codec = new(
         "open-ticket",
         (v, w) =>
@@ -22,9 +25,16 @@ internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant 
             w.UInt(2, v.Uid);
             w.UInt(3, (ulong)v.Rights);
             w.At(4, v.Expires);
+            w.UInt(5, v.Grant.Size);
+            w.At(6, v.Grant.Until);
         },
-        r => new OpenTicket(r.UInt(1), r.UInt32(2), (Rights)r.UInt(3), r.At(4))
+        r => new OpenTicket(r.UInt(1), r.UInt32(2), (Rights)r.UInt(3), r.At(4)) { Grant = (r.UInt(5), r.At(6)) }
     );
+
+    /// <summary>Up to this size the file is stored, even if other files use up the quota meanwhile.</summary>
+    public (ulong Size, Instant Until) Grant { get; init; }
+
+    public ulong GrantedAt(Instant now) => now < Grant.Until ? Grant.Size : 0;
 
     /// <returns>Null: the text is forged, expired, or another user's.</returns>
     public static OpenTicket? Verify(string? text, uint uid, CapabilityKeys? keys, Instant now) =>

@@ -56,7 +56,7 @@ internal sealed class TicketOperation(
         switch (request)
         {
             case HoldFile hold:
-                var answer = await new FileHolder(_head, holder, Facts, Context).HoldAsync(
+                var answer = await new FileHolder(_head, holder, Facts, Context) { Earlier = ticket }.HoldAsync(
                     hold,
                     found.Answer.Directory,
                     found.Real,
@@ -75,9 +75,18 @@ internal sealed class TicketOperation(
                     Context
                 );
             case OpenUpdate update when !found.IsRemoved:
-                return await new OpenUpdateOperation(update with { Head = _head }, Who, Facts) { Held = held }.RunAsync(
-                    Context
-                );
+                return await new OpenUpdateOperation(
+                    update with
+                    {
+                        Head = _head with { Open = request.Head.Open },
+                    },
+                    Who,
+                    Facts
+                )
+                {
+                    Held = held,
+                    Granted = ticket.GrantedAt(Facts.Now),
+                }.RunAsync(Context);
             case OpenWrite write when !found.IsRemoved && write.Replaces == found.File.Id:
                 var path = found.HasMoved ? $"{found.Real}" : write.Path;
                 return await new OpenWriteOperation(
@@ -91,6 +100,7 @@ internal sealed class TicketOperation(
                 )
                 {
                     Held = found.File,
+                    Granted = ticket.GrantedAt(Facts.Now),
                 }.RunAsync(Context);
             default:
                 return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");

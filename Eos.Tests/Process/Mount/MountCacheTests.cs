@@ -25,6 +25,45 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
             """
         );
 
+    [FuseFact]
+    public Task Leases_answer_opens_and_missing_names_and_small_files_come_in_batches() =>
+        eos.RunAsync(
+            """
+            requests() { eos ns stat -m | grep -oP 'cmd=(Stat|OpenRead|HoldFile|Prefetch) total=\K\d+' | paste -sd+; }
+            soon() { for _ in $(seq 20); do ! "$@" || return 0; sleep 0.5; done; "$@"; }
+            mkdir tree; (cd tree; seq 100 | split -l 1; head -c 300000 /dev/urandom > large); eos cp -r tree/ $E/tree/
+            cold() {
+                local to=$RANDOM; eos cp -r tree/ $E/$to/; sleep 0.5
+                local before=$(($(requests))); diff -r tree $A/$to || exit 1
+                [ $(($(requests))) -lt $((before + 30)) ]
+            }
+            soon cold; d=$A/tree b=$B/tree
+            warm() {
+                cat $d/* > /dev/null; local before=$(requests)
+                cat $d/* > /dev/null; for name in $(seq 50); do test ! -e $d/$name; done; [ "$before" = "$(requests)" ]
+            }
+
+            for round in 1 2; do
+                soon warm; echo $round > $b/xaa; is $round "$(cat $d/xaa)"
+                soon warm; echo new > $b/7; is new "$(cat $d/7)"; rm $d/7
+            done
+            soon warm; exec 3>> $b/xab; echo buffered >&3; is "2 buffered" "$(xargs < $d/xab)"; exec 3>&-
+            soon warm; exec 3< $d/large; dd if=$d/large iflag=nocache count=0
+            rm $b/large; sleep 1; cmp - tree/large <&3
+            soon warm; mv $B/tree $B/old; mkdir -p $b; echo other > $b/xac; is other "$(cat $d/xac)"
+            """
+        );
+
+    [FuseFact]
+    public Task A_ban_ends_the_opens_under_a_lease() =>
+        eos.RunAsync(
+            """
+            echo text > $A/f; for _ in $(seq 20); do as 4077 cat $A/f; sleep 0.1; done
+            eos access ban user 4077; trap 'eos access unban user 4077' EXIT
+            fails denied as 4077 cat $A/f
+            """
+        );
+
     [FuseFact("pgrep")]
     public Task Leases_answer_stat_and_end_with_a_change_a_pause_or_an_order() =>
         eos.RunAsync(

@@ -54,6 +54,68 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             """
         );
 
+    [FuseFact("python3")]
+    public Task Writes_that_the_quota_has_accepted_are_stored_whatever_other_files_use() =>
+        eos.RunAsync(
+            $"""
+            eos quota set -u 4002 -v 8M -i 100 -p $E; eos space quota default on
+            trap 'eos space quota default off' EXIT
+            cp $REPOSITORY/Eos.Tests/Support/mount-sharing.py .; as 4002 /usr/bin/python3 mount-sharing.py granted
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Unnamed_files_are_linked_and_names_are_exchanged() =>
+        eos.RunAsync($"{Calls} unnamed; {Calls} exchanged");
+
+    [FuseFact("python3")]
+    public Task Holes_are_found_on_every_mount_until_they_are_written() => eos.RunAsync($"{Calls} sparse");
+
+    [FuseFact("python3")]
+    public Task Fallocate_cuts_nothing_that_another_mount_appends() => eos.RunAsync($"{Calls} allocated");
+
+    [FuseFact("python3")]
+    public Task Attributes_take_any_key_and_64_KiB_of_any_bytes() => eos.RunAsync($"{Calls} attributes");
+
+    [FuseFact("flock")]
+    public Task A_new_file_has_one_id_and_its_writes_leave_the_time_of_its_directory() =>
+        eos.RunAsync(
+            """
+            echo one > $A/f; is $(($(stat -c %i $A/f) / 2)) "$(eos fileinfo $E/f -m | grep -oP ' fid=\K\d+')"
+            touch -d @1000 $A; echo two > $A/f; is 1000 "$(stat -c %Y $B)"; is two "$(cat $B/f)"
+            for _ in $(seq 20); do flock -n $A/f true; flock -n $B/f true; done
+            """
+        );
+
+    [FuseFact]
+    public Task A_working_directory_learns_its_new_path() =>
+        eos.RunAsync(
+            """
+            mkdir $A/old; cd $A/old; mv $B/old $B/new; ls
+            moved() { [ "$(env pwd -P)" = $A/new ]; }; soon moved
+            """
+        );
+
+    [FuseFact]
+    public Task Swap_and_lock_files_do_not_fill_the_recycle_bin() =>
+        eos.RunAsync(
+            """
+            eos recycle config --add-bin $E; cd $A; echo theirs > $B/.theirs.swp
+            for name in .f.swp 4913 Cargo.lock f~; do echo text > $name; done; touch index.lock
+            rm .f.swp 4913 Cargo.lock f~ index.lock .theirs.swp
+            is ".theirs.swp Cargo.lock f~" "$(eos recycle ls -m | grep -oP "restore-path=$E/\K\S+" | sort | xargs)"
+            """
+        );
+
+    [FuseFact]
+    public Task Groups_of_vid_apply_to_the_users_of_a_shared_mount() =>
+        eos.RunAsync(
+            """
+            mkdir -m 770 $A/d; chgrp 4555 $A/d; fails denied as 4003 touch $A/d/f
+            eos vid set membership 4003 -gids 4555; as 4003 touch $A/d/f
+            """
+        );
+
     [FuseFact]
     public Task A_file_can_be_larger_than_the_spool() =>
         eos.RunAsync(

@@ -19,12 +19,16 @@ internal static class MountChaos
         disk=$(eos fs ls -m | grep "/node$NODE/" | grep -oPm1 '(^| )id=\K\d+') # the others must take both replicas
         ((SEED % 3)) || eos fs config $disk configstatus=drain
         python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py shared_log stop & logger=$!
+        mkdir -m 777 $A/quota; eos quota set -u 4002 -v 8M -i 100 -p $E/quota; eos space quota default on
+        cp $REPOSITORY/Eos.Tests/Support/mount-sharing.py .
+        A=$A/quota as 4002 /usr/bin/python3 mount-sharing.py granted & filler=$!
         victim=$(eos status | sed -n "s/^node$NODE pid=\([0-9]*\).*/\1/p")
         python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py close_to_open $SEED stop > $ROOT/checked & checker=$!
         pause a; pause b
         sleep $((2 + SEED % 5)); kill -9 $victim; sleep $((1 + SEED % 11)); strike a; eos up; strike b; sleep 3
         strike a; strike b
-        touch stop; wait $checker; wait $logger; eos fs config $disk configstatus=rw; rm -r $A
+        touch stop; wait $checker; wait $logger; wait $filler; eos fs config $disk configstatus=rw
+        rm $A/quota/*; eos quota rmnode -p $E/quota --really-want; rm -r $A
         """;
 
     public static async Task<int> RunAsync(TimeSpan time, int seed)

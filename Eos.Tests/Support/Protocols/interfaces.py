@@ -210,6 +210,15 @@ class Mount:
     def append(self, user, path, data):
         self.write(user, path, data, "ab")
 
+    def hold(self, user, path, mode="rb"):
+        with self.acting(user) as local:
+            return open(local(path), mode, buffering=0)
+
+    def buffer(self, user, path, data):
+        file = self.hold(user, path, "ab")
+        file.write(data)
+        return file
+
     def remove(self, user, path):
         with self.acting(user) as local:
             os.unlink(local(path))

@@ -13,7 +13,7 @@ KEYS = ["a", "b", "d/a", "d/b"]
 STEPS = 40
 ACTIONS = dict(write=8, write_parts=3, append=3, remove=3, rename=3, read=4, save=2, link=2, unlink=1, deny=1, share=1)
 ACTIONS |= dict(move_folder=1, prune=1, undo=0.4, replace_tree=0.5, guess=0.5, skip=0.5, ban=0.3, expire=0.2)
-ACTIONS |= dict(discard=0.7, hide=1, forbid=0.5, disable=0.3, join=0.6, grant=0.6, revoke=0.4)
+ACTIONS |= dict(discard=0.7, hide=1, forbid=0.5, disable=0.3, join=0.6, grant=0.6, revoke=0.4, hold=2, buffer=2)
 
 
 class Fault(Exception):
@@ -174,6 +174,29 @@ class Run:
         if file and self.expect(self.may_change(user, by, key), self.by[by].append, user, self.path(key), data):
             self.note("WRITE", by, user, key)
             old, file.data = file.data, file.data + data
+            if "s3-versions" in self.on:
+                self.require_kept(key, old)
+
+    def hold(self, by, user, key, other, data):
+        """A file that is open on a mount keeps its bytes, whichever interface takes its name."""
+        if key not in self.files or not self.may_read(user, key) or self.has_links(key):
+            return
+        old, chance = self.files[key].data, random.Random(data)
+        with self.by[by].hold(user, self.path(key)) as file:
+            change, names = chance.choice([(self.write, (key, None)), (self.remove, (key, None)), (self.rename, (other, key))])
+            change(chance.choice(["dav"] if change == self.rename else ["s3", "dav", "eos"]), OWNER, *names, data)
+            require(attempt(file.read) == old, "an open file has lost its bytes")
+
+    def buffer(self, by, user, key, _, data):
+        """Every interface reads what a mount has buffered."""
+        file = self.files.get(key)
+        if file and self.may_change(user, by, key):
+            reader = random.Random(data).choice(["s3", "http", "dav", "a", "b", "streams", "eos"])
+            with self.by[by].buffer(user, self.path(key), data):
+                read = attempt(self.by[reader].read, OWNER, self.path(key))
+            require(read == file.data + data, f"{reader} misses buffered bytes: {read}")
+            self.note("WRITE", by, user, key)
+            old, file.data = file.data, read
             if "s3-versions" in self.on:
                 self.require_kept(key, old)
 

@@ -34,12 +34,12 @@ public sealed class LeaseTests : IClock
         Assert.Null(LifeOf(file));
 
         Now += TimeSpan.FromSeconds(40);
-        _book.NoteChange(Directory + 1);
+        _book.NoteChange(Directory + 1, Now);
         Renew();
         Assert.Equal(Cache, LifeOf(file));
         Assert.Null(_leases.LifeOf(file, new EosClient(null!, Claim.Nobody)));
 
-        _book.NoteChange(Directory);
+        _book.NoteChange(Directory, Now);
         Renew();
         Assert.Null(LifeOf(file));
     }
@@ -57,7 +57,7 @@ public sealed class LeaseTests : IClock
     public void A_change_between_the_question_and_the_lease_recalls_it()
     {
         var askedAt = _nodes.Tick();
-        _book.NoteChange(Directory);
+        _book.NoteChange(Directory, Now);
         Renew();
         var file = See(askedAt);
         Renew();
@@ -72,7 +72,7 @@ public sealed class LeaseTests : IClock
     public void A_new_lease_does_not_cover_what_was_seen_under_a_recalled_one()
     {
         var old = SeeLeased();
-        _book.NoteChange(Directory);
+        _book.NoteChange(Directory, Now);
         Renew();
         var other = See(_nodes.Tick(), "other", 2);
         Renew();
@@ -97,7 +97,7 @@ public sealed class LeaseTests : IClock
     public void A_recall_whose_answer_was_lost_is_told_again()
     {
         var file = SeeLeased();
-        _book.NoteChange(Directory);
+        _book.NoteChange(Directory, Now);
         var renewal = _leases.NextRenewal(1, "");
         _book.Renew(renewal, 0, "", Now, Now);
         _leases.Accept(_book.Renew(renewal, 0, "", Now, Now), Now);

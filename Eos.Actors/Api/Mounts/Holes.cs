@@ -1,0 +1,86 @@
+using System.Globalization;
+
+namespace Eos.Api;
+
+/// <summary>
+/// Ranges of a file that nobody has written, in order, as `START-END,…` in hexadecimal. Only the largest are kept, so
+/// other ranges may be zeros too.
+/// </summary>
+internal static class Holes
+{
+    private const int MaxCount = 32,
+        MaxText = MaxCount * 34;
+
+    private const long BlockSize = 4096;
+
+    /// <summary>What a mount says of a commit. It can mislead only the readers of a file that it may write.</summary>
+    public static string Accept(OpenHandle? handle) =>
+        handle?.Unwritten is { Length: <= MaxText } text ? Format(Parse(text)) : "";
+
+    /// <returns>Nothing, unless the text is well-formed.</returns>
+    public static List<(long Start, long End)> Parse(string text)
+    {
+        var holes = new List<(long Start, long End)>();
+        foreach (var range in text.Split(',', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (
+                range.Split('-') is not [var first, var last]
+                || ToNumber(first) is not { } start
+                || ToNumber(last) is not { } end
+                || end <= start
+                || start < holes.LastOrDefault().End
+            )
+                return [];
+            holes.Add((start, end));
+        }
+
+        return holes;
+
+        static long? ToNumber(string hex) =>
+            long.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : null;
+    }
+
+    /// <summary>All that lies outside these ranges, which are in order.</summary>
+    public static string Between(IEnumerable<(long Start, long End)> written)
+    {
+        var gaps = new List<(long, long)>();
+        var at = 0L;
+        foreach (var (start, end) in written)
+        {
+            gaps.Add((at, start));
+            at = end;
+        }
+
+        return Format(gaps.Append((at, long.MaxValue)));
+    }
+
+    /// <summary>
+    /// The holes of a file after a change that has left the <paramref name="unwritten"/> ranges alone.
+    /// </summary>
+    public static string After(string holes, ulong oldSize, string unwritten, ulong newSize)
+    {
+        if (unwritten.Length == 0)
+            return "";
+
+        var before = Parse(holes);
+        var grown = before is [.., var last] && last.End >= (long)oldSize ? last.Start : (long)oldSize;
+        return Format(
+            from old in before.Where(hole => hole.End < (long)oldSize).Append((Start: grown, End: (long)newSize))
+            from left in Parse(unwritten)
+            select (Math.Max(old.Start, left.Start), Math.Min(Math.Min(old.End, left.End), (long)newSize))
+        );
+    }
+
+    private static string Format(IEnumerable<(long Start, long End)> ranges) =>
+        string.Join(
+            ',',
+            ranges
+                .Where(range => range.End - range.Start >= BlockSize)
+                .OrderByDescending(range => range.End - range.Start)
+                .Take(MaxCount)
+                .Order()
+                .Select(range => $"{range.Start:x}-{range.End:x}")
+        );
+}

@@ -1,0 +1,39 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.PrefetchProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Opens several small files of one directory, each with the checks of its own open.</summary>
+internal sealed class PrefetchOperation(Prefetch request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        if (request.Names.Length > MaxFiles || request.Names.Any(name => EosPath.CheckName(name) is not null))
+            return Refuse(Errno.Invalid, $"a batch has at most {MaxFiles} names");
+        if (Facts.IsAudited)
+            return Refuse(Errno.NotSupported, "each read must be audited");
+
+        var opened = new List<Redirect>();
+        var room = (ulong)MaxBytes;
+        foreach (var name in request.Names)
+        {
+            var open = new OpenRead(request.Head, $"{request.Path.TrimEnd('/')}/{name}");
+            var answer = await new OpenReadOperation(open, Who, Facts) { IsPrefetch = true }.RunAsync(Context);
+            if (answer is not Redirect redirect || redirect.Size > room)
+                continue;
+
+            room -= redirect.Size;
+            opened.Add(redirect);
+        }
+
+        var bytes = await Context.CarryAsync<byte[]?[]>(async here =>
+            await Task.WhenAll(opened.Select(file => here.ReadAsync(file.Capability)))
+        );
+        return new Prefetched(Op, [.. opened.Select((file, at) => file with { Bytes = bytes?[at] })]);
+    }
+}

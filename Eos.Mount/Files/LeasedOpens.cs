@@ -1,0 +1,208 @@
+using Eos.Client;
+using Eos.Fst;
+using Eos.Kernel;
+using static Eos.Api.PrefetchProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>The instance has let the caller read a file in this directory.</summary>
+/// <param name="Ticket">Null: the file is small, and was not held.</param>
+internal sealed record CheckedOpen(Node Directory, Question Asked, FileHold.Ticket? Ticket);
+
+/// <summary>
+/// Opens files for reading without a request, while a binding lease covers an earlier check. Where programs open one
+/// small file after another, the next ones are checked and fetched in batches.
+/// </summary>
+internal sealed class LeasedOpens(MountParts parts)
+{
+    private const int MaxDirectories = 32;
+
+    /// <summary>Credits, of which each file of a batch costs one. They bound the work that may be of no use.</summary>
+    private const int FirstCredit = 16,
+        CreditOfMiss = 4,
+        CreditOfHit = 3,
+        MinBatch = 24;
+
+    private static readonly TimeSpan DownloadTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly OrderedDictionary<Node, Batch> _batches = [];
+
+    /// <returns>False: the instance must be asked.</returns>
+    public async Task<bool> TryOpenAsync(Handle handle)
+    {
+        var node = handle.File.Node;
+        if (handle.Writes || node is not { Place: null, Stored.IsSpread: false, Names: [.., var (directory, name)] })
+            return false;
+
+        if (
+            node.Checked is { } last
+            && last.Directory == directory
+            && parts.Leases.IsCurrent(directory, last.Asked, handle.Client)
+        )
+        {
+            if (last.Ticket is { } ticket)
+                handle.File.Hold.Resume(handle.Client, ticket);
+            return true;
+        }
+
+        if (!parts.Leases.AreBinding || !IsSmall(node.Stored))
+            return false;
+
+        var batch = BatchOf(directory);
+        if (!batch.Fetching.IsCompleted)
+            await batch.Fetching;
+        if (TryTake())
+            return true;
+
+        batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditOfMiss);
+        if (
+            batch.Credit < MinBatch
+            || directory.Reached is not { } reached
+            || !parts.Leases.IsCurrent(directory, reached, handle.Client)
+        )
+            return false;
+
+        await (batch.Fetching = FetchAsync(batch, directory, name, handle.Client));
+        return TryTake();
+
+        bool TryTake()
+        {
+            if (
+                batch.Asked is not { } asked
+                || !parts.Leases.IsCurrent(directory, asked, handle.Client)
+                || !batch.Files.Remove(name, out var file)
+                || Node.InodeOf(file.Entry!) != Node.InodeOf(node.Stored)
+            )
+                return false;
+
+            batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditOfHit);
+            parts.Nodes.Learn(node, file.Entry!, asked.AskedAt);
+            parts.Leases.Note(node, asked);
+            node.Checked = new CheckedOpen(directory, asked, null);
+            handle.Reader.Adopt(file);
+            return true;
+        }
+    }
+
+    /// <summary>The instance has allowed an open, by requests that followed this question.</summary>
+    public void Note(Handle handle, Question asked)
+    {
+        var node = handle.File.Node;
+        var ticket = handle.File.Hold.TicketOf(handle.Client);
+        if (
+            handle.Writes
+            || node is not { Place: null, Names: [.., var (directory, _)] }
+            || (ticket is null && node.Stored.Size > Capability.SmallBytes)
+        )
+            return;
+
+        if (parts.Leases.TakePath(directory, asked, isUrgent: true))
+            node.Checked = new CheckedOpen(directory, asked, ticket);
+    }
+
+    private static bool IsSmall(Entry entry) =>
+        entry is { Kind: EntryKind.File, Size: > 0 and <= Capability.SmallBytes, OtherLinks: 0 };
+
+    private Batch BatchOf(Node directory)
+    {
+        if (!_batches.ContainsKey(directory) && _batches.Count >= MaxDirectories)
+            _batches.RemoveAt(0);
+        return _batches.GetValueOrDefault(directory) ?? (_batches[directory] = new Batch());
+    }
+
+    private async Task FetchAsync(Batch batch, Node directory, string first, EosClient caller)
+    {
+        try
+        {
+            if (!parts.Listings.EntriesOf(directory).Any())
+                await parts.Listings.ReadAsync(directory, "", caller);
+            var names = ChooseNames(directory, first, caller, batch.Credit);
+            var (asked, at) = (parts.Leases.Ask(caller), Address.Of(directory));
+            var files =
+                names.Count < 2
+                    ? []
+                    : (
+                        await caller.AskAsync<Prefetched>(
+                            head => new Prefetch(at.On(head), at.Path, [.. names]),
+                            default
+                        )
+                    ).Files;
+            batch.Credit -= files.IsEmpty ? MaxFiles * CreditOfMiss : names.Count;
+            var whole = await Task.WhenAll(files.Select(file => DownloadAsync(file, caller)));
+            (batch.Asked, batch.Files) = (asked, whole.ToDictionary(file => file.Entry!.Name));
+        }
+        catch (EosException refused) when (refused.Why != Errno.NoNetwork)
+        {
+            batch.Credit = int.MinValue; // each open says what is wrong, if anything is
+        }
+    }
+
+    /// <summary>
+    /// Adds the bytes that neither the gateway's node nor the kernel has. Else the open downloads them.
+    /// </summary>
+    private async Task<Redirect> DownloadAsync(Redirect file, EosClient caller)
+    {
+        if (!file.Bytes.IsEmpty || Node.IsSameVersion(parts.Nodes.Find(file.Entry!)?.Cached, file.Entry!))
+            return file;
+
+        using var timeout = new CancellationTokenSource(DownloadTimeout);
+        try
+        {
+            using var response = await caller.DataPorts.OpenAsync(
+                file,
+                new ByteRange(0, (long)file.Size - 1),
+                timeout.Token
+            );
+            var bytes = await response.Content.ReadAsByteArrayAsync(timeout.Token);
+            return (ulong)bytes.Length == file.Size ? file with { Bytes = bytes } : file;
+        }
+        catch (Exception failure)
+            when (failure
+                    is EosException
+                        or TransferFault
+                        or IOException
+                        or HttpRequestException
+                        or OperationCanceledException
+            )
+        {
+            return file;
+        }
+    }
+
+    /// <summary>That file, and those that follow it in the listing and were not opened under the lease.</summary>
+    private List<string> ChooseNames(Node directory, string first, EosClient caller, int count)
+    {
+        var entries = parts.Listings.EntriesOf(directory).Where(IsSmall).ToList();
+        var start = Math.Max(0, entries.FindIndex(entry => entry.Name == first));
+        var room = (long)MaxBytes;
+        return
+        [
+            .. entries
+                .Skip(start)
+                .Concat(entries.Take(start))
+                .Where(entry =>
+                    parts.Nodes.Find(entry)?.Checked is not { } last
+                    || !parts.Leases.IsCurrent(directory, last.Asked, caller)
+                )
+                .TakeWhile(entry => (room -= (long)entry.Size) >= 0)
+                .Select(entry => entry.Name)
+                .Prepend(first)
+                .Distinct()
+                .Take(count),
+        ];
+    }
+
+    /// <summary>The last batch of a directory.</summary>
+    private sealed class Batch
+    {
+        public int Credit { get; set; } = FirstCredit;
+
+        /// <summary>Null: there was none yet.</summary>
+        public Question? Asked { get; set; }
+
+        public Dictionary<string, Redirect> Files { get; set; } = [];
+
+        public Task Fetching { get; set; } = Task.CompletedTask;
+    }
+}

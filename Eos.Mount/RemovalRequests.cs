@@ -1,0 +1,114 @@
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Removing and renaming names. Each is stored when it is answered.</summary>
+internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
+{
+    private const uint NoReplace = 1,
+        Exchange = 2;
+
+    private NodeTable Nodes => parts.Nodes;
+
+    public Task UnlinkAsync(FuseRequest request)
+    {
+        var parent = Nodes[request.Node];
+        var name = request.Name();
+        return RemovingAsync(request, parent, name, async () =>
+        {
+            var isTemporary =
+                Nodes.Find(parent, name) is { } node
+                && node.CreatedAs == name
+                && TemporaryNames.Has(name, node.Attributes.Size == 0);
+            await parts.ChangeNameAsync(request, name, (head, path) =>
+                new RemoveFile(head, path) { IsTemporary = isTemporary }
+            );
+            Nodes.Remove(parent, name);
+        });
+    }
+
+    public async Task RemoveDirectoryAsync(FuseRequest request)
+    {
+        var name = request.Name();
+        await parts.ChangeNameAsync(request, name, (head, path) =>
+            new RemoveDirectory(head, path) { IsRecycled = true }
+        );
+        Nodes.Remove(Nodes[request.Node], name);
+    }
+
+    public async Task RenameAsync(FuseRequest request)
+    {
+        var target = Nodes[request.U64()];
+        var flags = request.Opcode == Opcode.RenameWithFlags ? (uint)request.U64() : 0;
+        var from = (Parent: Nodes[request.Node], Name: request.Name());
+        var to = (Parent: target, Name: request.Name());
+        if (flags is not (0 or NoReplace or Exchange) || (flags == Exchange && !parts.Leases.HasOpenState))
+            throw new EosException(Errno.Invalid, "this kind of rename is not supported");
+
+        // whoever finds the file under its new name must find its bytes
+        var client = request.Caller;
+        foreach (var (parent, name) in flags == Exchange ? [from, to] : new[] { from })
+            if (Nodes.Find(parent, name) is { Open: not null } written)
+                await files.UseAsync(written, client, open => open.CommitAsync());
+        await (flags == Exchange ? MoveAsync() : RemovingAsync(request, to.Parent, to.Name, MoveAsync));
+
+        Task MoveAsync() => parts.Walker.InAsync([from.Parent, to.Parent], request, TryAsync);
+
+        async Task<IFinal> TryAsync()
+        {
+            var source = Address.In(from.Parent, from.Name);
+            var destination = Address.In(to.Parent, to.Name);
+            var rename = parts.Unanswered.AskOnceAsync(request, head => new Rename(
+                destination.On(source.On(head)),
+                source.Path,
+                destination.Path,
+                Overwrite: flags == 0
+            )
+            {
+                IsExact = true,
+                IsExchange = flags == Exchange,
+            });
+            var renaming = parts.Leases.ChangingAsync(
+                from.Parent,
+                Nodes.RenameAsync(rename, from, to, parts.Unanswered.WasSent(request), flags == Exchange)
+            );
+            await parts.Leases.ChangingAsync(to.Parent, renaming);
+            return await rename;
+        }
+    }
+
+    /// <summary>Takes a name from a file in such a way that programs which have it open can go on.</summary>
+    private Task RemovingAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
+    {
+        if (Nodes.Find(parent, name) is not { IsDirectory: false } node || parts.Unanswered.WasSent(request))
+            return remove();
+
+        var client = request.Caller;
+        return files.UseAsync(node, client, async file =>
+        {
+            if (
+                file.Users > 1
+                && await parts.Finder.HasNameAsync(node, parent, name, client)
+                && node.Stored.OtherLinks == 0
+            )
+                await KeepBytesAsync(file);
+            await remove();
+        });
+    }
+
+    /// <summary>A file that can't be read can still be removed.</summary>
+    private async Task KeepBytesAsync(OpenFile file)
+    {
+        try
+        {
+            await file.KeepBytesAsync();
+        }
+        catch (Exception failure) when (failure is EosException or IOException)
+        {
+            parts.Log($"{NodeTable.PathOf(file.Node)}: programs that have it open lose it: {failure.Message}");
+        }
+    }
+}
