@@ -20,7 +20,9 @@ public sealed partial class DirectoryActor
     /// <summary>Completes when no mount relies on a lease from before the last change.</summary>
     private Task _recall = Task.CompletedTask;
 
-    private sealed record Recalled(FstProtocol.DropReplicas Order) : INoSerializationVerificationNeeded;
+    private readonly DropQueue _drops = new();
+
+    private sealed record SendDrops : INoSerializationVerificationNeeded;
 
     /// <param name="unknown">What is said instead once the node's session has run out; null: nothing.</param>
     private void Answer(IActorRef asker, object? reply, object? unknown, bool isQuery = false)
@@ -37,12 +39,22 @@ public sealed partial class DirectoryActor
     }
 
     /// <summary>Mounts report the files that they have opened under a lease before they confirm its recall.</summary>
-    private void DeleteUnlessOpen(Recalled recalled)
+    private void Drop(FstProtocol.DropReplicas order)
     {
-        var files = DeletionRules.WaitingAmong(_state, recalled.Order.Fs, recalled.Order.Files);
-        var orders = new Decision([], null, files.IsEmpty ? [] : [DeletionRules.Order(recalled.Order.Fs, _id, files)]);
-        foreach (var order in OpenStateRules.SpareOpenFiles(orders, _state, _parts.Clock.Now).Effects)
-            CarryOut(order);
+        if ((!_drops.IsGathering && _recall.IsCompleted) || !_drops.TryAdd(order, _state))
+            _parts.Views.Tell(new ViewProtocol.Deliver(order, Self));
+        if (!_drops.IsGathering)
+            Timers.StartSingleTimer("drops", new SendDrops(), DropQueue.Interval);
+        _drops.IsGathering = true;
+    }
+
+    private void SendQueuedDrops()
+    {
+        var orders = _recall.IsCompleted ? _drops.TakeAll(_state, _parts.Clock.Now) : null;
+        orders?.ForEach(order => _parts.Views.Tell(new ViewProtocol.Deliver(order, Self)));
+        _drops.IsGathering = orders is not [];
+        if (_drops.IsGathering)
+            Timers.StartSingleTimer("drops", new SendDrops(), DropQueue.Interval);
     }
 
     private void AnswerAfter(ulong handover, IActorRef asker, object? reply, object? unknown)
@@ -64,11 +76,8 @@ public sealed partial class DirectoryActor
     {
         switch (effect)
         {
-            case Effect.DeleteReplicas drop when !_recall.IsCompleted:
-                _ = _recall.PipeTo(Self, success: () => new Recalled(drop.Order));
-                break;
             case Effect.DeleteReplicas drop:
-                _parts.Views.Tell(new ViewProtocol.Deliver(drop.Order, Self));
+                Drop(drop.Order);
                 break;
             case Effect.SendTotals pass:
                 _parts.Directories().Tell(pass.Message);

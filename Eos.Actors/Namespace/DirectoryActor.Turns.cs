@@ -96,7 +96,11 @@ public sealed partial class DirectoryActor
         if (message is Stop)
         {
             Store(_opens.TakeAll([]));
-            DeferAsync(message, _ => Context.Stop(Self));
+            DeferAsync(message, _ =>
+            {
+                SendQueuedDrops();
+                Context.Stop(Self);
+            });
             return true;
         }
         Turn turn;

@@ -100,7 +100,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<Tick>(Enqueue);
         Command<Stop>(Enqueue);
         Command<Quiet>(HandleQuiet);
-        Command<Recalled>(DeleteUnlessOpen);
+        Command<SendDrops>(_ => SendQueuedDrops());
         Command<Sleep>(_ => GoToSleep());
         Command<DirectoryMemory.Sleep>(_ => GoToSleep());
     }
