@@ -31,7 +31,10 @@ internal sealed class ExtendedRequests(MountParts parts)
         var value = key.StartsWith("eos.", StringComparison.Ordinal)
             ? await DescribeAsync(request, key)
             : await FindAsync(request, key);
-        Answer(request, room, Decode(value ?? throw Missing(key)));
+        if (value is null)
+            request.Refuse(Errno.NoData); // the kernel asks for capabilities before writes
+        else
+            Answer(request, room, Decode(value));
     }
 
     /// <summary>Programs that copy attributes must not copy rules, locks and the settings of buckets.</summary>

@@ -18,8 +18,13 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             return;
 
         await parts.Listings.ReadAheadAsync(parent, request.Caller);
-        if (!TryAnswerKnown(request, parent, name))
-            await AnswerEntryAsync(request, name);
+        if (TryAnswerKnown(request, parent, name))
+            return;
+
+        if (await FindAsync(request, name) is { } node)
+            AnswerEntry(request, node, parts.Options.Cache);
+        else
+            request.Refuse(Errno.NoEntry);
     }
 
     public Task MakeDirectoryAsync(FuseRequest request)
@@ -272,16 +277,22 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             Nodes.Forget(node.Id, 1);
     }
 
-    private async Task<Node> LookAsync(FuseRequest request, string name)
+    private async Task<Node> LookAsync(FuseRequest request, string name) =>
+        await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
+
+    /// <returns>Null: the name does not exist.</returns>
+    private async Task<Node?> FindAsync(FuseRequest request, string name)
     {
         var parent = Nodes[request.Node];
         while (true)
         {
             var asked = parts.Leases.Ask(request.Caller);
             var known = Nodes.Find(parent, name);
-            var found = await parts.Walker.LookUpAsync(parent, name, request, () =>
-                parts.Listings.NoteMissing(parent, name, asked)
-            );
+            if (await parts.Walker.LookUpAsync(parent, name, request) is not { } found)
+            {
+                parts.Listings.NoteMissing(parent, name, asked);
+                return null;
+            }
 
             // the kernel checks its names while others remove them: an answer from before must not bring one back
             if (known is not null && Nodes.Find(parent, name) != known)

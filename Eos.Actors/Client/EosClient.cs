@@ -350,7 +350,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     private async ValueTask<Claim> ProveAsync(CancellationToken cancel) =>
         await link.ProveAsync(Verify is null ? Prove(claim) : await Verify(claim, cancel), cancel);
 
-    internal async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel)
+    /// <param name="expected">A refusal for this reason is returned, not thrown.</param>
+    internal async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel, Errno? expected = null)
         where T : IFinal
     {
         var lane = Operations.Begin();
@@ -369,7 +370,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                     Operations.End(lane);
                 switch (reply)
                 {
-                    case Refused refused:
+                    case Refused refused when refused.Why != expected:
                         throw refused.Refusal.ToException();
                     case Elsewhere elsewhere:
                         throw new RoutedException(elsewhere);

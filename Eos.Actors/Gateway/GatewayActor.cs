@@ -211,14 +211,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             client.Tell(verdict);
             if (verdict is Stalled stalled)
                 _stalls.Add(who.Uid, stalled.Pause, begun);
-            Finished(
-                new GatewaySignals.Finished(
-                    request.Head.Op,
-                    verdict is Stalled ? "Stall" : "Redirect",
-                    TimeSpan.Zero,
-                    false
-                )
-            );
+            Finished(new(request.Head.Op, verdict is Stalled ? "Stall" : "Redirect", TimeSpan.Zero, false));
             return;
         }
         _callers[request.Head.Op] = who.Caller;

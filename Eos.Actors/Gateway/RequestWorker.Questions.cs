@@ -388,21 +388,4 @@ internal sealed partial class RequestWorker : IOperationContext
     {
         public TaskCompletionSource<DirectoryProtocol.IReply?> Reply { get; } = new();
     }
-
-    /// <summary>A question to nodes, until all have answered, one well enough, or their time is over.</summary>
-    private sealed class NodeSurvey(int nodes, Func<INodeReply, bool>? isEnough)
-    {
-        private readonly List<INodeReply> _replies = [];
-
-        public TaskCompletionSource<ImmutableArray<INodeReply>> Replies { get; } = new();
-
-        /// <summary>True: it need not go on.</summary>
-        public bool Add(INodeReply reply)
-        {
-            _replies.Add(reply);
-            return _replies.Count == nodes || isEnough?.Invoke(reply) == true;
-        }
-
-        public void End() => Replies.SetResult([.. _replies]);
-    }
 }

@@ -112,9 +112,10 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
             Mode = (Settings?.Mode | (stored.Mode & Node.TypeBits)) ?? stored.Mode & ~SetIds.Both,
             Accessed = Settings?.Accessed ?? stored.Accessed,
             Size = (ulong)LengthOver(stored.Size),
-            Holes = AreAppends
-                ? stored.Holes
-                : Holes.After(stored.Holes, stored.Size, Unwritten, (ulong)LengthOver(stored.Size)),
+            Holes =
+                AreAppends || (Written.All is [(0, _)] && !HasLength && stored.Holes.Length == 0)
+                    ? stored.Holes
+                    : Holes.After(stored.Holes, stored.Size, Unwritten, (ulong)LengthOver(stored.Size)),
             Times = stored.Times.ModifiedAt(Modified),
         };
 

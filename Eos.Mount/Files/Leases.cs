@@ -86,14 +86,15 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>Whether an answer about a directory's names or files includes all acknowledged changes.</summary>
-    public bool IsCurrent(Node directory, Question asked, EosClient caller) =>
+    /// <param name="isOfNames">It grants no access to a file, so a later request may have confirmed the path.</param>
+    public bool IsCurrent(Node directory, Question asked, EosClient caller, bool isOfNames = false) =>
         LifeOf(directory, asked, caller) is not null
         && AreBinding
         && clock.Now - _knownAt < BindingTime
         && Covers(Configuration, asked)
         && (
             CoversPath(directory, asked)
-            || (directory.Reached is { } later && later.Caller == caller && CoversPath(directory, later))
+            || (isOfNames && directory.Reached is { } later && later.Caller == caller && CoversPath(directory, later))
         );
 
     /// <summary>Takes all leases that <see cref="IsCurrent"/> needs for an answer that was found by its path.</summary>

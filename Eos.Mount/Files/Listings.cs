@@ -63,7 +63,7 @@ internal sealed class Listings(Leases leases)
             return false;
         if (
             known.Names.TryGetValue(name, out var seen)
-            && (seen.Entry is not null || leases.IsCurrent(directory, seen.Asked, caller))
+            && (seen.Entry is not null || leases.IsCurrent(directory, seen.Asked, caller, isOfNames: true))
         )
             return seen.Entry is null;
 
@@ -71,7 +71,7 @@ internal sealed class Listings(Leases leases)
         while (
             after is not null
             && known.Pages.GetValueOrDefault(after) is { } page
-            && leases.IsCurrent(directory, page.Asked, caller)
+            && leases.IsCurrent(directory, page.Asked, caller, isOfNames: true)
         )
             after = page.Next;
         return after is null && EntryRoles.OfName(name).IsListed() && EosPath.CheckName(name) is null;

@@ -21,19 +21,21 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
 
     /// <summary>
     /// `mkdir` and its like don't repeat their lookup. So that is refused only if the old path has the name too.
-    /// </summary>
-    /// <param name="missed">Is called if the directory is at its path, and does not have the name.</param>
-    public async Task<Status> LookUpAsync(Node directory, string name, FuseRequest request, Action missed)
+    /// <returns>Null: the directory is at its path, and does not have the name.</returns>
+    public async Task<Status?> LookUpAsync(Node directory, string name, FuseRequest request)
     {
         var before = NodeTable.PathOf(directory);
         try
         {
-            return await LookAsync();
-        }
-        catch (EosException missing) when (missing.Why == Errno.NoEntry && before == NodeTable.PathOf(directory))
-        {
-            missed();
-            throw;
+            var at = Address.In(directory, name);
+            var answer = await request.Caller.AskAsync<IFinal>(
+                head => new Look(at.On(head), at.Path, Rights.None),
+                default,
+                Errno.NoEntry
+            );
+            return answer is Refused missing && before != NodeTable.PathOf(directory)
+                ? throw missing.Refusal.ToException()
+                : answer as Status;
         }
         catch (EosException moved) when (moved.Why == Errno.Stale)
         {
@@ -55,8 +57,8 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
 
         Task<Status> LookAsync()
         {
-            var at = Address.In(directory, name);
-            return request.Caller.AskAsync<Status>(head => new Look(at.On(head), at.Path, Rights.None), default);
+            var now = Address.In(directory, name);
+            return request.Caller.AskAsync<Status>(head => new Look(now.On(head), now.Path, Rights.None), default);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Eos.Api;
 using Eos.Identity;
@@ -99,4 +100,36 @@ internal static class RewriteRules
                 old.Attributes.Where(attribute => attribute.Key is EntryAcl.SysKey or EntryAcl.UserKey)
             ),
         };
+
+    /// <summary>The file after an update in place.</summary>
+    /// <param name="left">The replicas that it has left behind.</param>
+    public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x, ImmutableArray<FsId> left) =>
+        Marked(file, open, x.Size) with
+        {
+            Open = x.Open,
+            SetIds = 0,
+            Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
+            Times = file.Times with { Changed = x.Stamp.At, Modified = x.Modified },
+            Content = file.Content with
+            {
+                Size = x.Size,
+                Checksum = x.Checksum,
+                Generation = file.Content.Generation + 1,
+                Locations = file.Content.Locations.RemoveRange(left),
+                AwaitsReplicas = left.IsEmpty
+                    ? file.Content.AwaitsReplicas
+                    : !file.Content.Layout.IsCoded && x.Locations.Length < file.Content.Layout.Stripes,
+            },
+        };
+
+    private static FileRecord Marked(FileRecord file, OpenRecord open, ulong size) =>
+        open.Plan.IsAppend
+            ? file with
+            {
+                Appends = AppendMarks.Add(file.Appends, file.Content.Size, open.Id, byMount: open.Plan.IsHeldOpen),
+            }
+            : file with
+            {
+                Holes = Holes.After(file.Holes, file.Content.Size, open.Plan.Unwritten, size),
+            };
 }

@@ -82,7 +82,7 @@ public sealed partial record DirectoryState
             var left = open.Plan.LeftBehind(x.Locations);
             var updated = answered
                 .WithoutOpen(x.Open)
-                .WithRecord(there, Updated(Marked(there.File, open, x.Size), x, left).WithDropsOf(left))
+                .WithRecord(there, RewriteRules.Updated(there.File, open, x, left).WithDropsOf(left))
                 .WithUnlinked(open.File, left);
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
@@ -117,34 +117,4 @@ public sealed partial record DirectoryState
             ? stored
             : stored.ModifiedAt(x.Stamp.At);
     }
-
-    private static FileRecord Marked(FileRecord file, OpenRecord open, ulong size) =>
-        open.Plan.IsAppend
-            ? file with
-            {
-                Appends = AppendMarks.Add(file.Appends, file.Content.Size, open.Id, byMount: open.Plan.IsHeldOpen),
-            }
-            : file with
-            {
-                Holes = Holes.After(file.Holes, file.Content.Size, open.Plan.Unwritten, size),
-            };
-
-    private static FileRecord Updated(FileRecord file, FileCommitted x, ImmutableArray<FsId> left) =>
-        file with
-        {
-            Open = x.Open,
-            SetIds = 0,
-            Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
-            Times = file.Times with { Changed = x.Stamp.At, Modified = x.Modified },
-            Content = file.Content with
-            {
-                Size = x.Size,
-                Checksum = x.Checksum,
-                Generation = file.Content.Generation + 1,
-                Locations = file.Content.Locations.RemoveRange(left),
-                AwaitsReplicas = left.IsEmpty
-                    ? file.Content.AwaitsReplicas
-                    : !file.Content.Layout.IsCoded && x.Locations.Length < file.Content.Layout.Stripes,
-            },
-        };
 }

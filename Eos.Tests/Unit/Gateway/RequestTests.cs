@@ -25,6 +25,7 @@ public class RequestTests
             [
                 typeof(AskStatistics),
                 typeof(AskVersion),
+                typeof(Eos.Api.LeaseProtocol.AwaitRecall),
                 typeof(ListFilesystems),
                 typeof(ListGroups),
                 typeof(ListNodes),
@@ -48,7 +49,7 @@ public class RequestTests
             "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Close Convert DropStripe FileInfo "
                 + "Find GetLock HoldFile Leases Link "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
-                + "OpenWrite Prepare Rename RenameWithSymlink RenewOpen Reopen "
+                + "OpenWrite Prefetch Prepare Rename RenameWithSymlink RenewOpen Reopen "
                 + "Rm RmDir RmTree SetLayout SetLock Stat Statvfs Symlink Tag Touch "
                 + "Utimes VerifyStripe Version Workflow",
             string.Join(' ', names)

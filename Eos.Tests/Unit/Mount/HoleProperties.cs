@@ -15,13 +15,13 @@ public sealed class HoleProperties
         var random = new Random(seed);
         for (var file = 0; file < 300; file++)
         {
-            var (holes, isData, mostWrites) = ("", new List<bool>(), file % 2 == 0 ? 3 : 80);
+            var (holes, isData, maxWrites) = ("", new List<bool>(), file % 2 == 0 ? 3 : 80);
             for (var commit = 0; commit < 5; commit++)
             {
                 var (before, written) = (isData.Count, new Extents());
                 var length = random.Next(1, 400);
                 isData = [.. isData.Concat(Enumerable.Repeat(false, length)).Take(length)];
-                foreach (var at in Enumerable.Range(0, random.Next(mostWrites)).Select(_ => random.Next(length)))
+                foreach (var at in Enumerable.Range(0, random.Next(maxWrites)).Select(_ => random.Next(length)))
                 {
                     written.Add(at * Block, (at + 1) * Block);
                     isData[at] = true;
@@ -36,7 +36,7 @@ public sealed class HoleProperties
                     )
                     .ToList();
                 Assert.DoesNotContain(empty, at => isData[at]);
-                Assert.True(mostWrites > 3 || empty.Count == isData.Count(data => !data), holes);
+                Assert.True(maxWrites > 3 || empty.Count == isData.Count(data => !data), holes);
             }
         }
     }
