@@ -293,7 +293,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     private async Task<bool> RefreshAsync(Handle handle)
     {
         var node = handle.File.Node;
-        if (Node.IsSameVersion(node.Cached, node.Stored))
+        if (Node.IsSameVersion(node.Cached, node.Stored) && !node.Stored.NeedsOpen)
             return true;
 
         if (!handle.Writes && handle.File.Changes is null)

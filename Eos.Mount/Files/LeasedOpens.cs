@@ -92,7 +92,7 @@ internal sealed class LeasedOpens(MountParts parts)
         var ticket = handle.File.Hold.TicketOf(handle.Client);
         if (
             handle.Writes
-            || node is not { Place: null, Names: [.., var (directory, _)] }
+            || node is not { Place: null, Stored.NeedsOpen: false, Names: [.., var (directory, _)] }
             || (ticket is null && node.Stored.Size > Capability.SmallBytes)
         )
             return;

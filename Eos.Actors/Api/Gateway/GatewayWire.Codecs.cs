@@ -84,6 +84,7 @@ public static partial class GatewayWire
             w.UInt(40, v.SetIds);
             w.Flag(41, v.IsSpread);
             w.Text(42, v.Holes);
+            w.Flag(43, v.NeedsOpen);
         },
         r => new Entry(
             r.Text(1),
@@ -105,6 +106,7 @@ public static partial class GatewayWire
             SetIds = r.UInt32(40),
             IsSpread = r.Flag(41),
             Holes = r.Text(42),
+            NeedsOpen = r.Flag(43),
         }
     );
 

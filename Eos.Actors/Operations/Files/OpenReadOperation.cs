@@ -96,23 +96,32 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             ContentType = file.File.Attributes.GetValueOrDefault(ObjectAttributes.ContentType, ""),
             ContentEncoding = file.File.Attributes.GetValueOrDefault(ObjectAttributes.ContentEncoding, ""),
         };
-        return request.TakesBytes ? await WithBytesAsync(redirect, path.Name, file.File) : redirect;
+        return request.TakesBytes ? await WithBytesAsync(redirect, path.Name, found.Self, file.File) : redirect;
     }
 
     private async Task<bool> MayPrefetchAsync(DirectoryProtocol.Found found, FileRecord file) =>
         file is { Content.Size: > 0 and <= Capability.SmallBytes, Opened: null or { Delegation: null } }
         && !file.IsOffline()
         && FindDueResolution(found, file) is null
-        && (
-            EventsOf(Who, RequestOptions.None) is not { } events
-            || !await events.HasAsync(WorkflowNames.Open, found.Self)
-        );
+        && !await HasOpenEventAsync(found.Self);
 
-    private async Task<Redirect> WithBytesAsync(Redirect redirect, string name, FileRecord file)
+    private async Task<bool> HasOpenEventAsync(DirectoryRecord directory) =>
+        EventsOf(Who, RequestOptions.None) is { } events && await events.HasAsync(WorkflowNames.Open, directory);
+
+    private async Task<Redirect> WithBytesAsync(
+        Redirect redirect,
+        string name,
+        DirectoryRecord directory,
+        FileRecord file
+    )
     {
         var isSmall = file.Content.Size is > 0 and <= Capability.SmallBytes;
         var bytes = isSmall ? await Context.CarryAsync(here => here.ReadAsync(redirect.Capability)) : null;
-        return redirect with { Entry = EntryListing.ToEntry(name, file), Bytes = bytes };
+        return redirect with
+        {
+            Entry = EntryListing.ToEntry(name, file) with { NeedsOpen = await HasOpenEventAsync(directory) },
+            Bytes = bytes,
+        };
     }
 
     /// <summary>The reader is refused. Unless it has come by HTTP, the file is brought back for its next try.</summary>

@@ -44,6 +44,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
             && !PosixRules.Counts(directory, file.File);
         var refusal = Check(Rights.Enter, Intent.Enter)
             ?? Check(Rights.Read, Intent.Read)
+            ?? (file is not null && needs.HasFlag(Rights.Read) ? Limits.Denials.Object(found.Path, "GetObject") : null)
             ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
             ?? (needs.HasFlag(Rights.Write) ? LimitOfChange(found) : null)
             ?? (
@@ -68,10 +69,22 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
 internal sealed class LookOperation(Look request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
-    protected override Task<IFinal> RunAsync(FoundEntry found) =>
-        Task.FromResult(
-            (request.Needs == Rights.None ? null : Judge(found, NeedsFor(found)) ?? Recall(found)) ?? Describe(found)
-        );
+    protected override async Task<IFinal> RunAsync(FoundEntry found)
+    {
+        if (request.Needs != Rights.None && (Judge(found, NeedsFor(found)) ?? Recall(found)) is { } refused)
+            return refused;
+
+        var status = Describe(found);
+        return
+            request.Needs.HasFlag(Rights.Read)
+            && found is FoundFile { Above: { } directory } file
+            && await FindLastingRightsAsync(request.Head, file.Path, directory, file.Record, Rights.Read) == Rights.None
+            ? status with
+            {
+                Entry = status.Entry with { NeedsOpen = true },
+            }
+            : status;
+    }
 
     /// <summary>POSIX lets `r` without `x` open a directory. Its listing is checked when it is read.</summary>
     private Rights NeedsFor(FoundEntry found) =>

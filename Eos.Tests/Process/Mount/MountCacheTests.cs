@@ -55,6 +55,16 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
+    public Task Cached_pages_do_not_pass_by_a_workflow_that_refuses_reads() =>
+        eos.RunAsync(
+            """
+            echo text > $A/f; for _ in $(seq 10); do as 4078 cat $A/f; sleep 0.1; done
+            eos attr set sys.workflow.sync::open.default=bash:missing $E; sleep 1
+            is "" "$(as 4078 cat $A/f || true)$(as 4078 cat $A/f || true)"
+            """
+        );
+
+    [FuseFact]
     public Task A_ban_ends_the_opens_under_a_lease() =>
         eos.RunAsync(
             """
