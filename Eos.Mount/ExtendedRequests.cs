@@ -1,7 +1,5 @@
-using System.Buffers.Text;
-using System.Text;
-using System.Text.Unicode;
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
@@ -11,8 +9,6 @@ namespace Eos.Mount;
 /// <summary>Extended attributes: `user.*` and `sys.*` of the instance, and `eos.*`, which say what a file is.</summary>
 internal sealed class ExtendedRequests(MountParts parts)
 {
-    private const string Encoded = AttributeRules.BinaryPrefix;
-
     private const uint OnlyNew = 1,
         OnlyOld = 2;
 
@@ -34,7 +30,7 @@ internal sealed class ExtendedRequests(MountParts parts)
         if (value is null)
             request.Refuse(Errno.NoData); // the kernel asks for capabilities before writes
         else
-            Answer(request, room, Decode(value));
+            Answer(request, room, AttributeBytes.Decode(value));
     }
 
     /// <summary>Programs that copy attributes must not copy rules, locks and the settings of buckets.</summary>
@@ -55,7 +51,7 @@ internal sealed class ExtendedRequests(MountParts parts)
         var flags = request.U32();
         var key = NameBytes.ToKey(request.Name());
         var bytes = request.Take(size);
-        var value = Encode(bytes.Span);
+        var value = AttributeBytes.Encode(bytes.Span);
         if (AclAttributes.KeyOf(key) is { } stored)
         {
             var acl = AclAttributes.Decode(bytes.Span);
@@ -64,9 +60,19 @@ internal sealed class ExtendedRequests(MountParts parts)
                 throw new EosException(Errno.NotSupported, "the mode says it all");
             (key, value) = (stored, $"{acl}");
         }
-        var path = await PathToChangeAsync(request, key);
         if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
             throw Missing(key);
+        if (parts.Nodes[request.Node].Unnamed is { Attributes: var unstored } && IsStored(key))
+        {
+            if ((flags & OnlyNew) != 0 && unstored.ContainsKey(key))
+                throw new EosException(Errno.Exists, $"'{key}' is set");
+            if (unstored.Sum(one => one.Key.Length + one.Value.Length) + value.Length > AttributeRules.MaxAll)
+                throw new EosException(Errno.NoSpace, "the attributes are too large");
+            unstored[key] = value;
+            return;
+        }
+
+        var path = await PathToChangeAsync(request, key);
         var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
             head,
             path,
@@ -87,7 +93,10 @@ internal sealed class ExtendedRequests(MountParts parts)
     {
         var name = NameBytes.ToKey(request.Name());
         var key = AclAttributes.KeyOf(name) ?? name;
-        if (key != name && await FindAclAsync(request, key) is null)
+        if (
+            parts.Nodes[request.Node].Unnamed?.Attributes.Remove(key) == true
+            || (key != name && await FindAclAsync(request, key) is null)
+        )
             return;
         var path = await PathToChangeAsync(request, key);
         var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
@@ -104,16 +113,6 @@ internal sealed class ExtendedRequests(MountParts parts)
         key.StartsWith("user.", StringComparison.Ordinal) || key.StartsWith("sys.", StringComparison.Ordinal);
 
     private static EosException Missing(string key) => new(Errno.NoData, $"'{key}' is not set");
-
-    private static string Encode(ReadOnlySpan<byte> value) =>
-        Utf8.IsValid(value) && !value.Contains((byte)0) && !value.StartsWith(Encoding.UTF8.GetBytes(Encoded))
-            ? Encoding.UTF8.GetString(value)
-            : Encoded + Convert.ToBase64String(value);
-
-    private static byte[] Decode(string value) =>
-        value.StartsWith(Encoded, StringComparison.Ordinal) && Base64.IsValid(value.AsSpan(Encoded.Length))
-            ? Convert.FromBase64String(value[Encoded.Length..])
-            : Encoding.UTF8.GetBytes(value);
 
     /// <param name="room">0: the caller asks how much it needs.</param>
     private static void Answer(FuseRequest request, uint room, byte[] value)
@@ -150,7 +149,7 @@ internal sealed class ExtendedRequests(MountParts parts)
     {
         var node = parts.Nodes[request.Node];
         if (node.IsRemoved || Node.TypeOf(node.Stored) == Node.LinkType)
-            return new Dictionary<string, string>();
+            return node.Unnamed?.Attributes ?? [];
 
         var client = request.Caller;
         var list = await parts.Finder.AtAsync(node, client, at =>

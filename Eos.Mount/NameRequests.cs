@@ -140,12 +140,15 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     public async Task CreateUnnamedAsync(FuseRequest request)
     {
         var flags = (OpenFlags)request.U32();
-        var mode = request.U32() & ~request.U32() & Node.PermissionBits;
+        var wanted = new UnnamedFile(request.U32() & Node.PermissionBits, request.U32());
+        var mode = wanted.Mode & ~wanted.Umask;
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
         await parts.Finder.LocateAsync(Nodes[request.Node], request.Caller, Rights.Write | Rights.Enter);
         var node = Nodes.AddUnnamed(
             new(mode, new(request.Uid, request.Gid), Api.Times.At(SystemClock.Instance.Now), false)
         );
+
+        node.Unnamed = wanted;
 
         // The kernel takes the link away.
         var answer = new FuseAnswer().Entry(node.Id, node.Attributes with { Links = 1 }, TimeSpan.Zero);
@@ -157,17 +160,29 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     {
         var (node, client, unnamed) = (file.Node, request.Caller, file.Node.Stored);
         var (mode, owner, _, _) = unnamed.Attributes;
+        var (wanted, umask) =
+            node.Unnamed is { } asked && mode == (asked.Mode & ~asked.Umask) ? (asked.Mode, asked.Umask) : (mode, 0);
         var made = await ChangeAsync(
             request,
             name,
-            (head, path) => NewFile(head, path, mode | unnamed.SetIds, 0) with { Opens = Rights.Read | Rights.Write },
+            (head, path) =>
+                NewFile(head, path, wanted | unnamed.SetIds, umask) with
+                {
+                    Opens = Rights.Read | Rights.Write,
+                },
             node
         ) ?? throw NodeTable.Gone();
         try
         {
             if (made.Answer is HoldProtocol.FileHeld held)
                 file.Hold.Accept(client, held);
+            await file.Locks.PublishAsync();
+            if (node.Unnamed is { Attributes: { Count: > 0 } attributes })
+                await parts.Finder.ChangeAsync(node, client, (head, path) =>
+                    new ChangeAttributes(head, path, NoOptions.AddRange(attributes), "", false)
+                );
             await file.CommitAsync();
+            node.Unnamed = null;
             var (uid, gid) = (
                 owner.Uid == request.Uid ? null : Nodes.Ids.StoredUid(owner.Uid),
                 owner.Gid == request.Gid ? null : Nodes.Ids.StoredGid(owner.Gid)

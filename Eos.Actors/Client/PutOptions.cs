@@ -33,6 +33,9 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="OpenWrite.OfNewKey"/>
     internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
+    /// <inheritdoc cref="Api.FileImport"/>
+    internal Api.FileImport? Import { get; init; }
+
     /// <inheritdoc cref="OpenWrite.Continues"/>
     internal bool Continues { get; init; }
 
@@ -54,6 +57,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
             Opening = Opening,
             Beside = Beside,
             OfNewKey = OfNewKey,
+            Import = Import,
             Continues = Continues,
             Supersedes = Supersedes,
             Parts = Parts,

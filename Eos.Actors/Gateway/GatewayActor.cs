@@ -339,10 +339,13 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             AskStatistics => Statistics(op, now),
             AskVersion => new InstanceVersion(
                 op,
-                "eos" + _parts.Settings.Instance,
+                $"eos{_parts.Settings.Instance}",
                 NodeVersion.Server,
                 NodeVersion.Engine
-            ),
+            )
+            {
+                Format = (uint)_facts.Format,
+            },
             _ => new Refused(op, Errno.NotSupported, $"{request.GetType().Name} is not known here"),
         };
     }

@@ -57,7 +57,10 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             path.Name,
             child,
             isLast || request.IsModeForParents ? request.Mode : null
-        ));
+        )
+        {
+            IsPosix = isLast && request.IsPosix,
+        });
         if (end is not null)
             return end;
         if (reply is not DirectoryProtocol.ChildMade made)

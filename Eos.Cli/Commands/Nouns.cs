@@ -12,6 +12,7 @@ internal static class Nouns
         new("mkdir", MkdirCommand.Build),
         new("ls", LsCommand.Build),
         new("cp", CpCommand.Build),
+        new("sync", SyncCommand.Build),
         new("cat", CatCommand.Build),
         new("mv", MvCommand.Build),
         new("ln", session => EntryCommands.Link(session, "ln")),

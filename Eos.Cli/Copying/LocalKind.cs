@@ -14,6 +14,7 @@ internal enum LocalKind
     Directory = 4,
     BlockDevice = 6,
     File = 8,
+    Link = 10,
     Socket = 12,
 }
 
@@ -63,6 +64,7 @@ internal static partial class LocalKinds
             LocalKind.CharacterDevice or LocalKind.BlockDevice => "a device",
             LocalKind.Directory => "a directory",
             LocalKind.File => "a file",
+            LocalKind.Link => "a symbolic link",
             _ => "of an unknown kind",
         };
 

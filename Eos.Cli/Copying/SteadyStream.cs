@@ -5,7 +5,7 @@ namespace Eos.Cli.Copying;
 /// <summary>
 /// A local file as long as it was when it was opened: what is written behind its end meanwhile is not read, and one
 /// that has become shorter is an error. Its length is promised before its
-/// bytes are sent. The file stays whoever's it is.
+/// bytes are sent.
 /// </summary>
 internal sealed class SteadyStream : Stream
 {
@@ -24,6 +24,12 @@ internal sealed class SteadyStream : Stream
 
     /// <summary>Null: not known before the end.</summary>
     public long? Known => _length;
+
+    /// <summary>Is called before the last bytes are returned, and may throw.</summary>
+    public Action? BeforeEnd { get; init; }
+
+    /// <summary>The file is closed with this stream.</summary>
+    public bool OwnsFile { get; init; }
 
     public override bool CanRead => true;
     public override bool CanWrite => false;
@@ -47,6 +53,8 @@ internal sealed class SteadyStream : Stream
         if (read == 0)
             throw new EosException(Errno.TryAgain, $"{_file.Name} became shorter while it was read");
         _read += read;
+        if (_read == length)
+            BeforeEnd?.Invoke();
         return read;
     }
 
@@ -58,6 +66,13 @@ internal sealed class SteadyStream : Stream
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing && OwnsFile)
+            _file.Dispose();
+        base.Dispose(disposing);
+    }
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

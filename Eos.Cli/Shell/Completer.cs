@@ -37,7 +37,7 @@ internal sealed class Completer(
             && Fitting(candidatesAfter(before[0]).Where(w => !w.StartsWith('-')), arg) is { Count: > 0 } subcommands
         )
             return (start, subcommands);
-        var isLocal = before[0] == "cp" && Copying.Place.Parse(arg).Kind == Copying.PlaceKind.Local;
+        var isLocal = before[0] is "cp" or "sync" && Copying.Place.Parse(arg).Kind == Copying.PlaceKind.Local;
         return (start, isLocal ? Local(arg) : await RemoteAsync(arg, cancel));
     }
 

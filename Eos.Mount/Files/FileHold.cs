@@ -35,6 +35,9 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     /// <inheritdoc cref="FileHeld.Granted"/>
     private ulong? _granted;
 
+    /// <inheritdoc cref="FileHeld.KeepsVersions"/>
+    private bool _keepsVersions;
+
     /// <summary>It was created here, and no bytes were sent for it.</summary>
     private bool _isUnsent;
 
@@ -59,11 +62,14 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     /// <summary>It was opened without a request, so only the lease on its directory keeps its bytes.</summary>
     public bool IsUnreported { get; private set; }
 
-    public bool WritesThrough => IsOn && (_delegate is null || (ulong)file.Length > _granted) && !Node.IsRemoved;
+    public bool WritesThrough =>
+        IsOn && (_delegate is null || (ulong)file.Length + KeptBytes > _granted) && !Node.IsRemoved;
 
     private bool IsOn => parts.Leases.HasOpenState;
 
     private Node Node => file.Node;
+
+    private ulong KeptBytes => _keepsVersions && file.Changes?.Kept == 0 ? Node.Stored.Size : 0;
 
     /// <summary>Gives open files the tickets that the last worker had.</summary>
     public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
@@ -150,7 +156,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         if (Exceeds(_maxSize))
             throw new EosException(Errno.QuotaExceeded, $"the quota leaves the file {_maxSize} bytes");
 
-        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() > limit;
+        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() + KeptBytes > limit;
     }
 
     /// <summary>Called in the file's turn before a change. It asks for a delegation unless there is one.</summary>
@@ -163,6 +169,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         var held = await TryAskAsync(writer, HoldKind.Delegate, Rights.Write);
         var isLagging = BootClock.Instance.Now - _committedAt < QuotaLag && held?.MaxSize > _maxSize;
         _maxSize = isLagging ? _maxSize : held?.MaxSize;
+        _keepsVersions = held is { KeepsVersions: true };
         _granted = file.Changes is not null && _granted > held?.Granted ? _granted : held?.Granted;
         if (held is { IsDelegated: true })
             _delegate = writer;
@@ -177,6 +184,21 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         _checked = (asked, directory);
         if (directory is not null)
             parts.Leases.Take(directory, asked);
+    }
+
+    /// <summary>Whether a removed file has a name again, as after a restore from the recycle bin.</summary>
+    public async Task<bool> IsRestoredAsync(EosClient writer)
+    {
+        if (
+            AddressFor(writer, Rights.Write) is null
+            || await TryAskAsync(writer, HoldKind.Return, Rights.None) is not { IsRemoved: false }
+        )
+            return false;
+
+        (Node.IsRemoved, IsRemovedElsewhere) = (false, false);
+        ForgetDelegation();
+        await file.Locks.PublishAsync();
+        return true;
     }
 
     /// <summary>A commit has ended the delegation.</summary>

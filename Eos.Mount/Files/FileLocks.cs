@@ -79,6 +79,13 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         RefuseIfLost();
     }
 
+    /// <summary>The file has got a name, so other mounts must meet the locks that it had without one.</summary>
+    public Task PublishAsync()
+    {
+        _claimed = [];
+        return ClaimAsync(_held);
+    }
+
     /// <summary>The file is closed.</summary>
     public void Forget()
     {

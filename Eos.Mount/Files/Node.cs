@@ -1,7 +1,14 @@
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
+
+/// <param name="Mode">As the program has asked for it.</param>
+internal sealed record UnnamedFile(uint Mode, uint Umask)
+{
+    public Dictionary<string, string> Attributes { get; } = [];
+}
 
 /// <summary>Represents a file or directory that is known to the kernel.</summary>
 /// <param name="id">The id by which the kernel refers to it.</param>
@@ -73,6 +80,9 @@ internal sealed class Node(ulong id, Entry stored)
 
     /// <summary>It was opened with O_TMPFILE, and only this mount has it.</summary>
     public bool IsUnnamed => Stored.Id == UnnamedIds + id;
+
+    /// <summary>What such a file gets when it is linked. Null: it is none, or another worker has created it.</summary>
+    public UnnamedFile? Unnamed { get; set; }
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 

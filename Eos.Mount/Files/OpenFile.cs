@@ -161,7 +161,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     /// <summary>Returns when the instance has all changes. After a failure they stay, and can be tried again.</summary>
     public async Task CommitAsync()
     {
-        if (Changes is not { } changes || node.IsRemoved)
+        if (Changes is not { } changes || (node.IsRemoved && !await Hold.IsRestoredAsync(changes.Writer)))
             return;
 
         changes.WaitingSince = SystemClock.Instance.Now;

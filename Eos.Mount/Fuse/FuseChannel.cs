@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using Eos.Client;
 using Eos.Kernel;
 using Microsoft.Win32.SafeHandles;
 

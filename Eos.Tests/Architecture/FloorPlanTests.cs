@@ -55,6 +55,7 @@ public class FloorPlanTests
         "Eos.Cli/Session",
         "Eos.Cli/Render",
         "Eos.Cli/Copying",
+        "Eos.Cli/Sync",
         "Eos.Cli/Commands",
         "Eos.Cli/Shell",
         "Eos.Cli",

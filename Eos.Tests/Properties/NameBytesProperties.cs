@@ -1,4 +1,5 @@
 using System.Text;
+using Eos.Client;
 using Eos.Mount;
 using Eos.Tests.Support;
 

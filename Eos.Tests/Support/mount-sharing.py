@@ -1,5 +1,5 @@
 """Programs that share files, for MountSharingTests. The first argument names a function; A and B are two mounts."""
-import ctypes, errno, mmap, os, random, signal, subprocess, sys, threading, time
+import ctypes, errno, fcntl, mmap, os, random, signal, subprocess, sys, threading, time
 
 A, B, E = os.environ["A"], os.environ["B"], os.environ["E"]
 
@@ -157,9 +157,41 @@ def granted():
     assert 2_000_000 < sum(sizes.values()) < 9_000_000, sizes
 
 
+def versioned():
+    """Versions fill the quota, and only `write` reports that."""
+    for _ in range(8):
+        file = os.open(f"{A}/f", os.O_WRONLY | os.O_CREAT | os.O_TRUNC)
+        try:
+            written = 0
+            while written < 1_500_000:
+                written += os.write(file, b"x" * (1_500_000 - written))
+        except OSError as error:
+            assert error.errno == errno.EDQUOT, error
+            return
+        finally:
+            os.close(file)
+        time.sleep(2)
+    raise AssertionError("the quota has no effect")
+
+
+def restored():
+    for name, remover in ("own", A), ("other", B):
+        with open(f"{A}/{name}", "wb", buffering=0) as file:
+            file.write(b"one")
+            os.unlink(f"{remover}/{name}")
+            time.sleep(1)
+            rows = subprocess.check_output(["eos", "recycle", "ls", "-m"], text=True).splitlines()
+            row = next(row for row in rows if f"restore-path={E}/{name} " in row)
+            eos("recycle", "restore", row.split("restore-key=")[1].split()[0])
+            file.write(b"two")
+        assert read(f"{B}/{name}") == b"onetwo", name
+
+
 def unnamed():
     file = os.open(A, os.O_TMPFILE | os.O_RDWR, 0o640)
     os.write(file, b"first")
+    os.setxattr(file, "user.a", b"1")
+    fcntl.flock(file, fcntl.LOCK_EX)
     os.fsync(file)
     assert (os.fstat(file).st_nlink, os.pread(file, 9, 0), os.listdir(B)) == (0, b"first", [])
     write(f"{B}/taken", b"theirs")
@@ -167,6 +199,9 @@ def unnamed():
     fails(errno.EEXIST, link, "taken")
     link("f")
     assert (read(f"{B}/f"), os.stat(f"{B}/f").st_mode & 0o777, os.fstat(file).st_nlink) == (b"first", 0o640, 1)
+    assert os.getxattr(f"{B}/f", "user.a") == b"1"
+    with open(f"{B}/f") as other:
+        fails(errno.EAGAIN, fcntl.flock, other, fcntl.LOCK_EX | fcntl.LOCK_NB)
     os.write(file, b" second")
     os.close(file)
     assert (read(f"{B}/f"), read(f"{A}/f")) == (b"first second",) * 2

@@ -102,7 +102,7 @@ public static partial class GatewayProtocol
         /// <summary>It has names in several directories, so it may change while this one does not.</summary>
         internal bool IsSpread { get; init; }
 
-        /// <summary>Of the answer to a mount's open: cached bytes may not be read without an open of the file.</summary>
+        /// <summary>For a mount: cached bytes may not be read without an open of the file.</summary>
         internal bool NeedsOpen { get; init; }
 
         /// <inheritdoc cref="Api.Holes"/>

@@ -9,6 +9,9 @@ namespace Eos.Gateway;
 // Files and directories: making, removing, renaming, writing, reading and listing them.
 public static partial class GatewayProtocol
 {
+    /// <summary>Files up to this size can travel with their open.</summary>
+    internal const int SmallBytes = 64 << 10;
+
     // commands
 
     /// <summary>
@@ -20,6 +23,9 @@ public static partial class GatewayProtocol
     {
         /// <summary>Missing parents get the mode too, and not that of the directory above them.</summary>
         internal bool IsModeForParents { get; init; }
+
+        /// <summary>It gets POSIX permissions, whatever its parent has. Nodes accept it from format 5 on.</summary>
+        internal bool IsPosix { get; init; }
 
         string IRequest.Command => "Mkdir";
     }
@@ -126,6 +132,9 @@ public static partial class GatewayProtocol
         /// the key has any version, now or at the end. ENOTSUP if it must be published by a step of its own.
         /// </summary>
         internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
+
+        /// <inheritdoc cref="FileImport"/>
+        internal FileImport? Import { get; init; }
 
         /// <summary>
         /// All bytes of a small file; empty: they are sent apart. A file that begins on the gateway's node is stored at

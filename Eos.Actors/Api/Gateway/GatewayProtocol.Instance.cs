@@ -157,5 +157,9 @@ public static partial class GatewayProtocol
     /// <summary>The changes of the master role, the oldest first.</summary>
     public sealed record MasterLog(OpId Op, ImmutableArray<string> Lines) : IFinal;
 
-    public sealed record InstanceVersion(OpId Op, string Instance, string ServerVersion, string Engine) : IFinal;
+    public sealed record InstanceVersion(OpId Op, string Instance, string ServerVersion, string Engine) : IFinal
+    {
+        /// <summary>The format that the instance stores; 0: the node is of an earlier release.</summary>
+        internal uint Format { get; init; }
+    }
 }

@@ -156,8 +156,9 @@ public static partial class GatewayWire
                     w.Text(2, m.Instance);
                     w.Text(3, m.ServerVersion);
                     w.Text(4, m.Engine);
+                    w.UInt(5, m.Format);
                 },
-                r => new InstanceVersion(OpOf(r), r.Text(2), r.Text(3), r.Text(4))
+                r => new InstanceVersion(OpOf(r), r.Text(2), r.Text(3), r.Text(4)) { Format = r.UInt32(5) }
             ),
         ];
 

@@ -20,10 +20,12 @@ public static partial class GatewayWire
                     w.Flag(3, m.Parents);
                     w.Optional(4, m.Mode);
                     w.Flag(5, m.IsModeForParents);
+                    w.Flag(6, m.IsPosix);
                 },
                 r => new MakeDirectory(HeadOf(r), r.Text(2), r.Flag(3), (uint?)r.Optional(4))
                 {
                     IsModeForParents = r.Flag(5),
+                    IsPosix = r.Flag(6),
                 }
             ),
             Request<RemoveFile>(
@@ -88,6 +90,7 @@ public static partial class GatewayWire
                     w.Flag(20, m.IsTrial);
                     w.Flag(30, m.Continues);
                     w.Map(22, m.OfNewKey);
+                    w.Part(34, FileImport.Codec, m.Import);
                     w.Bytes(31, m.Bytes.Span);
                     w.Text(32, m.Supersedes);
                     w.Text(33, m.Parts);
@@ -103,6 +106,7 @@ public static partial class GatewayWire
                     IsTrial = r.Flag(20),
                     Continues = r.Flag(30),
                     OfNewKey = r.Map(22),
+                    Import = r.OptionalPart(34, FileImport.Codec),
                     Bytes = r.Bytes(31),
                     Supersedes = r.Text(32),
                     Parts = r.Text(33),

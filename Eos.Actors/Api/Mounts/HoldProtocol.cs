@@ -111,6 +111,9 @@ internal static class HoldProtocol
         /// </summary>
         public ulong? Granted { get; init; }
 
+        /// <summary>Bytes that an upload replaces stay, so they count toward both sizes.</summary>
+        public bool KeepsVersions { get; init; }
+
         /// <summary>The caller may send <see cref="FileSettings"/> with an upload.</summary>
         public bool TakesSettings { get; init; }
 
@@ -155,6 +158,7 @@ internal static class HoldProtocol
                     w.Flag(8, m.HasMoved);
                     w.Flag(9, m.IsRemoved);
                     w.Optional(10, m.Granted);
+                    w.Flag(11, m.KeepsVersions);
                 },
                 r => new FileHeld(GatewayWire.OpOf(r), r.Part(2, GatewayWire.EntryCodec), r.Text(3), (Rights)r.UInt(4))
                 {
@@ -164,6 +168,7 @@ internal static class HoldProtocol
                     HasMoved = r.Flag(8),
                     IsRemoved = r.Flag(9),
                     Granted = r.Optional(10),
+                    KeepsVersions = r.Flag(11),
                 }
             ),
         ];

@@ -10,12 +10,14 @@ internal static class TemporaryNames
     private static readonly string[] Patterns =
     [
         ".*.sw?",
+        ".sw?",
+        "*.swpx",
         "4913",
         ".#*",
         ".~lock.*#",
         "~$*",
         "*.db-journal",
-        "*.sqlite-journal",
+        "*.sqlite*-journal",
     ];
 
     /// <param name="isEmpty">Files such as `Cargo.lock` have contents, and are no locks.</param>

@@ -40,7 +40,7 @@ public sealed record Capability(
 )
 {
     /// <summary>Files up to this size take the short ways.</summary>
-    internal const int SmallBytes = 64 << 10;
+    internal const int SmallBytes = Gateway.GatewayProtocol.SmallBytes;
 
     /// <summary>How fast the bytes may go, and how they are written.</summary>
     public CapabilityPace Pace { get; init; } = CapabilityPace.None;

@@ -29,9 +29,6 @@ public static class AttributeRules
     /// </summary>
     public const int MaxAll = 256 << 10;
 
-    /// <summary>Values that are not text are written in Base64 behind this, as EOS does.</summary>
-    internal const string BinaryPrefix = "base64:";
-
     private const int MaxKey = 255;
 
     /// <summary>
@@ -266,12 +263,12 @@ public static class AttributeRules
 
     /// <summary>A binary value counts by its decoded bytes.</summary>
     private static bool IsBinaryWithin(string value) =>
-        value.StartsWith(BinaryPrefix, StringComparison.Ordinal)
-        && Base64.IsValid(value.AsSpan(BinaryPrefix.Length), out var length)
+        value.StartsWith(AttributeKeys.BinaryPrefix, StringComparison.Ordinal)
+        && Base64.IsValid(value.AsSpan(AttributeKeys.BinaryPrefix.Length), out var length)
         && length <= MaxValue;
 
     /// <summary>Entries that have more already may have less.</summary>
-    private static Refusal? ValidateSize(
+    internal static Refusal? ValidateSize(
         ImmutableSortedDictionary<string, string> before,
         ImmutableSortedDictionary<string, string> after
     ) =>
@@ -284,12 +281,9 @@ public static class AttributeRules
             .Where(a => !OfRecycleBin.Contains(a.Key))
             .Sum(a => (long)Encoding.UTF8.GetByteCount(a.Key) + Encoding.UTF8.GetByteCount(a.Value));
 
-    internal static bool IsOfKey(char letter) =>
-        !(char.IsWhiteSpace(letter) || char.IsControl(letter) || letter is '=' or '"');
-
     internal static bool IsKey(string key) =>
         key.Length <= MaxKey
-        && key.All(IsOfKey)
+        && key.All(AttributeKeys.Allows)
         && (
             (key.StartsWith("sys.", StringComparison.Ordinal) && key.Length > 4)
             || (key.StartsWith("user.", StringComparison.Ordinal) && key.Length > 5)

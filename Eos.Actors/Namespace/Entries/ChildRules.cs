@@ -41,6 +41,19 @@ public static class ChildRules
             DavRules.PassOn(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
         seed = PosixCreation.Directory(parent, seed, c.Mode);
+        if (c.IsPosix && !parent.IsPosix())
+        {
+            if (
+                (
+                    Levels.RequireAccounts(facts.Format, PosixRules.Key)
+                    ?? OwnershipRules.MayChangeMode(c.Call.Caller, seed, null)
+                ) is
+                { } refusal
+            )
+                return c.Refuse(refusal);
+            seed = seed with { Attributes = seed.Attributes.SetItem(PosixRules.Key, PosixRules.Posix) };
+        }
+
         if (c.Template is { } template && c.Call.Caller.IsRoot)
             seed = template with { Id = c.Child, Parent = parent.Id, IsQuotaNode = false };
 

@@ -66,6 +66,7 @@ public static class EntryShapes
             w.Flag(30, v.Continues);
             w.Flag(45, v.IsAppend);
             w.Text(49, v.Unwritten);
+            w.Part(50, FileImport.Codec, v.Import);
             w.Part(46, FileSettings.Codec, v.Settings);
             w.Part(47, BucketRules.Codec, v.Bucket);
             w.Optional(48, v.Preserves?.Value);
@@ -87,6 +88,7 @@ public static class EntryShapes
             Continues = r.Flag(30),
             IsAppend = r.Flag(45),
             Unwritten = r.Text(49),
+            Import = r.OptionalPart(50, FileImport.Codec),
             Settings = r.OptionalPart(46, FileSettings.Codec),
             Bucket = r.OptionalPart(47, BucketRules.Codec),
             Preserves = r.Optional(48) is { } copy ? new FileId(copy) : null,

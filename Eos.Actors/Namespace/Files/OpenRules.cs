@@ -22,13 +22,24 @@ public static class OpenRules
         var entry = s.Entries.Find(c.Name);
         c = c with
         {
-            Plan = RewriteRules.CheckSettings(s.Self!, c.Call.Caller, RewriteRules.Adapt(c.Plan, entry), entry),
+            Plan = RewriteRules.CheckSettings(
+                s.Self!,
+                c.Call.Caller,
+                RewriteRules.Adapt(ImportRules.Restrict(s.Self!, c.Call.Caller, c.Plan), entry),
+                entry
+            ),
         };
         if (ValidateOpening(s, c, entry) is { } refusal)
             return c.Refuse(refusal);
         if (entry is FileEntry { File.IsLink: true } link)
             return Decision.Answer(LinkMet.Of(c, link.File));
-        if (ValidateWriting(s, c, entry as FileEntry, facts) is { } error)
+        if (
+            (
+                ValidateWriting(s, c, entry as FileEntry, facts)
+                ?? ImportRules.Validate(s, c, entry as FileEntry, facts)
+            ) is
+            { } error
+        )
             return c.Refuse(error);
         if (OpenStateRules.AwaitDelegation(s, c, entry as FileEntry, facts) is { } wait)
             return wait;

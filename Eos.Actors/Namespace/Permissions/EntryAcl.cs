@@ -8,14 +8,14 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
 {
-    public const string SysKey = "sys.acl";
-    public const string UserKey = "user.acl";
+    public const string SysKey = AttributeKeys.SysAcl;
+    public const string UserKey = AttributeKeys.UserAcl;
 
     /// <summary>Where it is set, `user.acl` counts.</summary>
     public const string EvaluateKey = "sys.eval.useracl";
 
     /// <summary>With whom an owner shares where `user.acl` does not count. It counts beside all other rules.</summary>
-    internal const string OwnerKey = "sys.owner.acl";
+    internal const string OwnerKey = AttributeKeys.OwnerAcl;
 
     public static readonly EntryAcl None = new(RuleSet.None, RuleSet.None, false);
 

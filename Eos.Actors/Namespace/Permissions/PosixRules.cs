@@ -13,7 +13,7 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class PosixRules
 {
-    public const string Key = "sys.permissions",
+    public const string Key = AttributeKeys.Permissions,
         Posix = "posix";
 
     private const uint OwnerWrites = 0x80,

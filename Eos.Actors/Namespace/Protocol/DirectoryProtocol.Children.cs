@@ -26,6 +26,9 @@ public static partial class DirectoryProtocol
         /// <summary>The directory whose owner, mode, times and attributes root wants it to have. Null: none.</summary>
         internal DirectoryRecord? Template { get; init; }
 
+        /// <summary>It gets POSIX permissions, if the caller may change its mode.</summary>
+        internal bool IsPosix { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.MakeChild(directory, this, facts);

@@ -68,6 +68,9 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.IsAppend"/>
         internal bool IsAppend { get; init; }
 
+        /// <inheritdoc cref="FileImport"/>
+        internal FileImport? Import { get; init; }
+
         /// <inheritdoc cref="OpenHandle.Unwritten"/>
         internal string Unwritten { get; init; } = "";
 

@@ -56,10 +56,12 @@ public static class DirectoryWire
                     w.UInt(4, m.Child.Value);
                     w.Optional(5, m.Mode);
                     w.Part(6, RecordShapes.Directory, m.Template);
+                    w.Flag(7, m.IsPosix);
                 },
                 r => new MakeChild(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(4)), (uint?)r.Optional(5))
                 {
                     Template = r.OptionalPart(6, RecordShapes.Directory),
+                    IsPosix = r.Flag(7),
                 }
             ),
             Command<RemoveChild>(

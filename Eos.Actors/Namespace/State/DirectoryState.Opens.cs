@@ -106,6 +106,8 @@ public sealed partial record DirectoryState
         if (open.Plan.Continues && old is not null)
             file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is { } kept && kept.File.Origin != open.File);
         file = open.Plan.Settings?.ApplyTo(file) ?? file;
+        if (open.Plan.Import is { } import)
+            file = ImportRules.Apply(Self!, file with { Owner = open.Owner }, import);
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
         var stored = cleared

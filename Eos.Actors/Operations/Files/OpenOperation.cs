@@ -71,6 +71,17 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         };
     }
 
+    /// <summary>A checksum that the client says is compared with the file's own: it must be of that type.</summary>
+    private protected static Refusal? ValidateChecksumType(RequestOptions options, LayoutChoice choice) =>
+        options.ChecksumType is { } type && type != choice.Checksum
+            ? new Refusal(
+                Errno.Invalid,
+                $"checksum type '{type.Name()}' is not the file's, which is {choice.Checksum.Name()}"
+            )
+        : options.Checksum.Length > 0 && choice.Checksum == ChecksumType.None
+            ? new Refusal(Errno.Invalid, "the file's layout has no checksum")
+        : null;
+
     /// <summary>How the bytes go, by the I/O policies of space, directory and client.</summary>
     protected CapabilityPace Pace(
         string space,

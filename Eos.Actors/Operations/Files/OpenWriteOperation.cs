@@ -103,8 +103,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             await MeasurePartsAsync(directory, choice.Layout)
         );
         // A user who is over quota can still shrink a file. A version of it stays, so then it must become empty.
-        var keepsOld = Held?.Content.Size > 0 && (versions > 0 || bucket is { IsEnabled: true });
-        var unchanged = keepsOld ? 0 : Math.Max(Granted, Held?.Content.Size ?? 0);
+        var stored = Held?.Content.Size ?? 0;
+        var unchanged = Math.Max(Granted, stored) - (versions > 0 || bucket is { IsEnabled: true } ? stored : 0);
         if (exceeded is not null && (Held is null || request.Size > unchanged))
             return Refuse(exceeded, path);
         left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name, versions > 0) ?? left;
@@ -164,7 +164,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     private bool IsSmall(RequestOptions options) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= Capability.SmallBytes
         && (request.Opening == Opening.Transfer || Modified is not null)
-        && Facts.Format >= Levels.OfPacks;
+        && Facts.Format >= Levels.OfPacks
+        && FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
     /// <summary>They travel in the capability.</summary>
     private static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
@@ -242,6 +243,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Mode = request.Mode,
             Continues = request is { Continues: true, Replaces: not null },
             IsHeldOpen = Held is not null,
+            Import = Held is null ? request.Import : null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Settings = Held is null || Facts.IsAudited ? null : request.Head.Open?.Settings,
             OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
@@ -286,7 +288,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 MayPass = Who.IsSudoer,
             }
         );
-        if ((bad ?? OtherSum(options, choice)) is { } refusal)
+        if ((bad ?? ValidateChecksumType(options, choice)) is { } refusal)
             return (choice, [], refusal);
         if (!InPlace.IsEmpty)
             return (choice, InPlace, InPlace.Any(Lost.Contains) ? new(Errno.NoSpace, "no room for the file") : null);
@@ -316,17 +318,6 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (near, refusal) = UploadPlacement.Choose(wanted, [.. usable], []);
         return refusal is null && near.Length == choice.Stripes ? near : [];
     }
-
-    /// <summary>A checksum that the client says is compared with the file's own: it must be of that type.</summary>
-    private static Refusal? OtherSum(RequestOptions options, LayoutChoice choice) =>
-        options.ChecksumType is { } type && type != choice.Checksum
-            ? new Refusal(
-                Errno.Invalid,
-                $"checksum type '{type.Name()}' is not the file's, which is {choice.Checksum.Name()}"
-            )
-        : options.Checksum.Length > 0 && choice.Checksum == ChecksumType.None
-            ? new Refusal(Errno.Invalid, "the file's layout has no checksum")
-        : null;
 
     private IFinal RedirectTo(
         EosPath path,

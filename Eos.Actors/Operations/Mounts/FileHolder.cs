@@ -64,17 +64,21 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
     public async Task<FileHeld> DescribeAsync(EosPath? path, FileRecord file, Rights rights, bool asksQuota)
     {
         var size = file.Content.Size;
-        var left = asksQuota && holder.Uid != 0 && path is not null ? await AskBytesLeftAsync(path, file) : null;
+        var (left, keepsVersions) =
+            asksQuota && holder.Uid != 0 && path is not null ? await AskBytesLeftAsync(path, file) : default;
         var granted =
             left is { } bytes && rights.HasFlag(Rights.Write)
                 ? size + Math.Min(bytes, Math.Max(bytes / GrantDivisor, MinGrant))
                 : default(ulong?);
 
         // What is buffered already was granted by the earlier ticket.
-        var kept = Earlier?.GrantedAt(Facts.Now) ?? 0;
+        var kept = Earlier?.GrantedFor(file.Id, Facts.Now) ?? 0;
         var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Life)
         {
-            Grant = granted >= kept ? (granted.Value, Facts.Now + OpenTicket.GrantLife) : Earlier?.Grant ?? default,
+            Grant =
+                granted >= kept
+                    ? (granted.Value, file.Id, Facts.Now + OpenTicket.GrantLife)
+                    : Earlier?.Grant ?? default,
         };
         var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
         return new FileHeld(
@@ -87,6 +91,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
             IsDelegated = file.Opened?.IsDelegatedTo(MountIds.Of(Op)) == true,
             MaxSize = size + left,
             Granted = granted,
+            KeepsVersions = keepsVersions,
         };
     }
 
@@ -101,14 +106,14 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         OperationFacts facts
     ) => new(directory, new(facts.NewOp(), 0, Caller.Root), name, file.Id, kind, MountIds.Of(op));
 
-    private async Task<ulong?> AskBytesLeftAsync(EosPath path, FileRecord file)
+    private async Task<(ulong? Left, bool KeepsVersions)> AskBytesLeftAsync(EosPath path, FileRecord file)
     {
         if (await KnowAsync(path.Parent) is not ({ } directory, null) || directory.DeepestQuotaNode is null)
-            return null;
+            return default;
         var attributes = await EffectiveAsync(directory.Record);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
         return await Quota.AskVolumeLeftAsync(directory, space, file.Owner) is { } left
-            ? file.Content.Layout.LogicalOf(left)
-            : null;
+            ? (file.Content.Layout.LogicalOf(left), VersionRules.Wanted(attributes) > 0 || directory.Bucket is not null)
+            : default((ulong?, bool));
     }
 }

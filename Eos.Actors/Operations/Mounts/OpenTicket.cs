@@ -27,14 +27,18 @@ internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant 
             w.At(4, v.Expires);
             w.UInt(5, v.Grant.Size);
             w.At(6, v.Grant.Until);
+            w.UInt(7, v.Grant.File.Value);
         },
-        r => new OpenTicket(r.UInt(1), r.UInt32(2), (Rights)r.UInt(3), r.At(4)) { Grant = (r.UInt(5), r.At(6)) }
+        r => new OpenTicket(r.UInt(1), r.UInt32(2), (Rights)r.UInt(3), r.At(4))
+        {
+            Grant = (r.UInt(5), new FileId(r.UInt(7)), r.At(6)),
+        }
     );
 
     /// <summary>Up to this size the file is stored, even if other files use up the quota meanwhile.</summary>
-    public (ulong Size, Instant Until) Grant { get; init; }
+    public (ulong Size, FileId File, Instant Until) Grant { get; init; }
 
-    public ulong GrantedAt(Instant now) => now < Grant.Until ? Grant.Size : 0;
+    public ulong GrantedFor(FileId file, Instant now) => file == Grant.File && now < Grant.Until ? Grant.Size : 0;
 
     /// <returns>Null: the text is forged, expired, or another user's.</returns>
     public static OpenTicket? Verify(string? text, uint uid, CapabilityKeys? keys, Instant now) =>

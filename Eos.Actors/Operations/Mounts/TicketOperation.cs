@@ -85,7 +85,7 @@ internal sealed class TicketOperation(
                 )
                 {
                     Held = held,
-                    Granted = ticket.GrantedAt(Facts.Now),
+                    Granted = ticket.GrantedFor(found.File.Id, Facts.Now),
                 }.RunAsync(Context);
             case OpenWrite write when !found.IsRemoved && write.Replaces == found.File.Id:
                 var path = found.HasMoved ? $"{found.Real}" : write.Path;
@@ -100,7 +100,7 @@ internal sealed class TicketOperation(
                 )
                 {
                     Held = found.File,
-                    Granted = ticket.GrantedAt(Facts.Now),
+                    Granted = ticket.GrantedFor(found.File.Id, Facts.Now),
                 }.RunAsync(Context);
             default:
                 return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");

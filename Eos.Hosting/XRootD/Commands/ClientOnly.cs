@@ -8,7 +8,7 @@ internal static class ClientOnly
     private static readonly (string Reason, string[] Verbs)[] Table =
     [
         ("it reads a file of the client's machine", ["config export", "login", "logout", "motd", "source"]),
-        ("files are opened and read", ["cat", "cp"]),
+        ("files are opened and read", ["cat", "cp", "sync"]),
         ("it measures from the client's machine", ["ns benchmark", "test ls", "test lsla", "test mkdir", "test rmdir"]),
         (
             "the client sends another command for it",

@@ -47,13 +47,17 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.Matches(" mtime=1000000000", await node.RunAsync("sudo eos fileinfo -m /eos/dev/archive/2026/run1.dat"));
     }
 
-    [FuseFact("rsync")]
-    public async Task An_import_with_rsync_preserves_owners_and_links()
+    [Fact]
+    public async Task An_import_with_sync_preserves_owners_and_links()
     {
         await node.RunAsync($"{CreateOldData}; chown -R ann:physics 2026");
-        await node.FollowAsync(Guide.ImportData, "Copy with rsync");
-        Assert.Equal("", await node.FollowAsync(Guide.ImportData, "Verify and unmount"));
-        Assert.Matches("latest -> 2026/run1.dat", await node.RunAsync("sudo eos ls -l /eos/dev/imported/old"));
+        await node.FollowAsync(Guide.ImportData, "Copy with eos sync");
+        Assert.StartsWith(
+            "0 created, 0 replaced, 0 updated, 0 removed,",
+            await node.FollowAsync(Guide.ImportData, "Verify the tree"),
+            StringComparison.Ordinal
+        );
+        Assert.Matches("latest -> 2026/run1.dat", await node.RunAsync("sudo eos ls -l /eos/dev/imported"));
     }
 
     [Fact]

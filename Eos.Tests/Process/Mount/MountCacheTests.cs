@@ -59,6 +59,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         eos.RunAsync(
             """
             echo text > $A/f; for _ in $(seq 10); do as 4078 cat $A/f; sleep 0.1; done
+            eos space config default space.wfe=on; trap 'eos space config default space.wfe=off' EXIT
             eos attr set sys.workflow.sync::open.default=bash:missing $E; sleep 1
             is "" "$(as 4078 cat $A/f || true)$(as 4078 cat $A/f || true)"
             """

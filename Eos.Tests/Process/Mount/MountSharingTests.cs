@@ -61,8 +61,14 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             eos quota set -u 4002 -v 8M -i 100 -p $E; eos space quota default on
             trap 'eos space quota default off' EXIT
             cp $REPOSITORY/Eos.Tests/Support/mount-sharing.py .; as 4002 /usr/bin/python3 mount-sharing.py granted
+            mkdir -m 777 $A/v; eos attr set sys.versioning=9 $E/v; eos quota set -u 4002 -v 8M -i 100 -p $E/v
+            A=$A/v as 4002 /usr/bin/python3 mount-sharing.py versioned
             """
         );
+
+    [FuseFact("python3")]
+    public Task An_open_file_that_is_restored_from_the_recycle_bin_stores_its_writes() =>
+        eos.RunAsync($"eos recycle config --add-bin $E; {Calls} restored");
 
     [FuseFact("python3")]
     public Task Unnamed_files_are_linked_and_names_are_exchanged() =>

@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Eos.Api;
 
-namespace Eos.Mount;
+namespace Eos.Client;
 
 /// <summary>
 /// POSIX ACLs as Linux passes them in extended attributes: a version, then tag, bits and id of each entry.
@@ -37,13 +38,13 @@ internal static class AclAttributes
         // Linux needs a mask beside named entries.
         if (acl.IsExtended && acl.Find('m') is null)
             acl = PosixAcl.Of(acl.Entries.Add(new('m', null, (acl.Mode >> 3) & 7)));
-        var bytes = new FuseAnswer().U32(Version);
+        List<uint> fields = [Version];
         foreach (var entry in acl.Entries)
         {
             var tag = 1u << Tags.IndexOf(entry.Id is null ? entry.Tag : char.ToUpperInvariant(entry.Tag));
-            bytes = bytes.U32(tag | (entry.Bits << 16)).U32(entry.Id ?? uint.MaxValue);
+            fields.AddRange(tag | (entry.Bits << 16), entry.Id ?? uint.MaxValue);
         }
-        return bytes.Bytes.ToArray();
+        return MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(fields)).ToArray();
     }
 
     /// <summary>The kernel has validated the bytes.</summary>

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using Eos.Namespace;
+using Eos.Api;
 
-namespace Eos.Mount;
+namespace Eos.Client;
 
 /// <summary>
 /// Converts between the kernel's names, which are any bytes, and those of the instance, which are Unicode. A byte that
@@ -36,7 +36,7 @@ internal static class NameBytes
     /// <summary>A character that keys of attributes cannot have becomes U+EF00 and four hexadecimal digits.</summary>
     public static string ToKey(string name) =>
         string.Concat(
-            name.Select(letter => AttributeRules.IsOfKey(letter) ? $"{letter}" : $"{KeyEscape}{(int)letter:x4}")
+            name.Select(letter => AttributeKeys.Allows(letter) ? $"{letter}" : $"{KeyEscape}{(int)letter:x4}")
         );
 
     /// <summary>Keys that other protocols have stored stay, if they would become another key.</summary>

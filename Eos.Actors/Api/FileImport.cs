@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Api;
+
+/// <summary>
+/// The properties that a file gets with the commit of its upload. Nodes accept them from format 5 on.
+/// </summary>
+/// <param name="Owner">Null: that of any new file. Only root names one.</param>
+/// <param name="Mode">With the set-ID bits.</param>
+/// <param name="Attributes">`user.*`, and the whole POSIX ACL. Those of the file that is replaced go.</param>
+internal sealed record FileImport(
+    Owner? Owner,
+    uint Mode,
+    Instant Modified,
+    ImmutableSortedDictionary<string, string> Attributes
+)
+{
+    public static readonly Shape<FileImport> Codec = new(
+        "file-import",
+        (v, w) =>
+        {
+            if (v.Owner is { } owner)
+                w.Value(1, RecordShapes.Owner, owner);
+            w.UInt(2, v.Mode);
+            w.At(3, v.Modified);
+            w.Map(4, v.Attributes);
+        },
+        r => new FileImport(r.OptionalValue(1, RecordShapes.Owner), r.UInt32(2), r.At(3), r.Map(4))
+    );
+
+    /// <summary>Whether a directory's rules would open such a file to more users than its own.</summary>
+    public static bool NeedsOwnMode(uint mode, IReadOnlyDictionary<string, string> attributes) =>
+        (mode & (uint)UnixFileMode.OtherRead) == 0 || attributes.ContainsKey(PosixAcl.AccessKey);
+}

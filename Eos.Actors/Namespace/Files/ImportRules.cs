@@ -1,0 +1,80 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>Uploads that bring their owner, mode, time and attributes along.</summary>
+internal static class ImportRules
+{
+    private const uint Bits = 0x3ff;
+
+    /// <summary>The caller needs the rights to replace what has the name, and to set all that on a new file.</summary>
+    public static Refusal? Validate(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
+    {
+        if (c.Plan.Import is not { } import)
+            return null;
+
+        var (caller, directory) = (c.Call.Caller, s.Self!);
+        if (Levels.RequireAccounts(facts.Format, "an upload with properties") is { } early)
+            return early;
+        if (import.Owner is not null && !caller.IsRoot)
+            return new Refusal(Errno.NotPermitted, "only root names the owner of a file");
+
+        var file = Apply(directory, EntryRules.EmptyFile(s, c.Call, c.Plan.File, 0, default, facts), import);
+        return (replaced is null ? null : AccessRules.Check(caller, directory, Intent.Replace, replaced))
+            ?? import
+                .Attributes.Select(one => ValidateAttribute(one.Key, one.Value))
+                .FirstOrDefault(refusal => refusal is not null)
+            ?? AttributeRules.ValidateSize(file.Attributes.Clear(), file.Attributes);
+
+        Refusal? ValidateAttribute(string key, string value) =>
+            AttributeRules.IsKey(key) && (key == PosixAcl.AccessKey || AttributeKeys.IsPlain(key))
+                ? OwnershipRules.ChangeAttribute(caller, directory, file, key) ?? AttributeRules.Check(key, value)
+                : new Refusal(Errno.Invalid, $"an upload cannot set '{key}'");
+    }
+
+    /// <summary>Without the set-ID bits that the caller may not set.</summary>
+    public static OpenPlan Restrict(DirectoryRecord directory, Caller caller, OpenPlan plan) =>
+        plan.Import is not { } import
+            ? plan
+            : plan with
+            {
+                Import = import with
+                {
+                    Mode =
+                        (import.Mode & Bits)
+                        | OwnershipRules.AllowedSetIds(
+                            caller,
+                            OwnershipRules.OwnerOfNew(caller, directory),
+                            import.Mode
+                        ),
+                },
+            };
+
+    /// <summary>A file that others may not read stays private outside POSIX trees too.</summary>
+    /// <param name="file">With the owner of its open.</param>
+    public static FileRecord Apply(DirectoryRecord directory, FileRecord file, FileImport import)
+    {
+        var attributes = file
+            .Attributes.RemoveRange(
+                file.Attributes.Keys.Where(key =>
+                    AttributeKeys.IsPlain(key) || key is PosixAcl.AccessKey or PosixRules.Key
+                )
+            )
+            .SetItems(import.Attributes);
+        if (PosixAcl.Of(import.Attributes, import.Mode) is { } acl)
+            attributes = attributes.SetItem(PosixAcl.AccessKey, acl.StoredText);
+        if (!directory.IsPosix() && FileImport.NeedsOwnMode(import.Mode, import.Attributes))
+            attributes = attributes.SetItem(PosixRules.Key, PosixRules.Posix);
+        return file with
+        {
+            Owner = import.Owner ?? file.Owner,
+            Mode = import.Mode & Bits,
+            SetIds = import.Mode & SetIds.Both,
+            Times = file.Times with { Modified = import.Modified },
+            Attributes = attributes,
+        };
+    }
+}

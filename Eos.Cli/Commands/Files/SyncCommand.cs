@@ -1,0 +1,138 @@
+using System.CommandLine;
+using System.Globalization;
+using Eos.Api;
+using Eos.Cli.Copying;
+using Eos.Cli.Sync;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`sync source target`: makes a tree in the namespace like one on this machine, or the other way.</summary>
+internal static class SyncCommand
+{
+    private const string Description =
+        "Make a directory tree equal to another, between this machine and Eos. Only differences are copied, "
+        + "with owners, modes, times, links, POSIX ACLs and user attributes. To resume, run it again.";
+
+    public static Command Build(Session session)
+    {
+        var source = new Argument<string>("source") { Description = "A directory. Paths under /eos/ are in Eos." };
+        var target = new Argument<string>("target") { Description = "It is created if it is missing." };
+        var delete = new Option<bool>("--delete") { Description = "Remove what the source does not have." };
+        var checksum = new Option<bool>("--checksum")
+        {
+            Description = "Compare files by checksum instead of modification time.",
+        };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only list the differences." };
+        var verbose = new Option<bool>("--verbose", "-v") { Description = "List each change." };
+        var widen = new Option<bool>("--widen") { Description = "Also copy what more users could then access." };
+        var map = new Option<string>("--map")
+        {
+            Description = "Map ids by lines such as 'user 1000 5001' and 'group 100 500'.",
+            HelpName = "file",
+        };
+        var jobs = new Option<int>("--jobs")
+        {
+            Description = "The number of files to copy in parallel.",
+            DefaultValueFactory = _ => 32,
+            HelpName = "n",
+        };
+        var command = new Command("sync", Description)
+        {
+            source,
+            target,
+            delete,
+            checksum,
+            dryRun,
+            verbose,
+            widen,
+            map,
+            jobs,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                session.Terminal.RequireLocalFiles();
+                Encryption.RequireNoSecret();
+                string[] typed = [parsed.GetValue(source)!, parsed.GetValue(target)!];
+                var (from, to) = (Place.Parse(typed[0]), Place.Parse(typed[1]));
+                if (
+                    (from.Kind, to.Kind)
+                        is not ((PlaceKind.Local, PlaceKind.Remote) or (PlaceKind.Remote, PlaceKind.Local))
+                    || from.Query.Count + to.Query.Count > 0
+                )
+                    throw new EosException(
+                        Errno.Invalid,
+                        "one directory must be local, and one under /eos/, without a query"
+                    );
+                if (!OperatingSystem.IsLinux())
+                    throw new EosException(Errno.NotSupported, "sync needs Linux");
+                if (parsed.GetValue(jobs) is < 1 or > 256)
+                    throw new EosException(Errno.Invalid, "--jobs must be 1 to 256");
+
+                var options = new SyncOptions(parsed.GetValue(jobs), OwnerMap.Parse(ReadLines(parsed.GetValue(map))))
+                {
+                    Deletes = parsed.GetValue(delete),
+                    ComparesChecksums = parsed.GetValue(checksum),
+                    IsDryRun = parsed.GetValue(dryRun),
+                    Widens = parsed.GetValue(widen),
+                };
+                await RootUrl.RequireOwnAsync(session, typed, cancel);
+                var creator = to.Kind == PlaceKind.Remote ? await FindCreatorAsync(session, cancel) : null;
+                using var sourceParent = OpenParent(session, from, null, out var sourceName);
+                using var targetParent = OpenParent(session, to, creator, out var targetName);
+                using var report = new SyncReport(session, options.IsDryRun || parsed.GetValue(verbose));
+                using var run = new SyncRun(options, report);
+                await run.RunAsync(sourceParent, sourceName, targetParent, targetName, cancel);
+                targetParent.Flush();
+                if (!session.Options.Silent)
+                    report.PrintSummary();
+                return (int)report.Why;
+            }
+        );
+        return command;
+    }
+
+    private static string[] ReadLines(string? file)
+    {
+        try
+        {
+            return file is null ? [] : File.ReadAllLines(file);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw Failure.OfLocal(file!, problem);
+        }
+    }
+
+    /// <returns>Null: the caller is root.</returns>
+    private static async Task<Owner?> FindCreatorAsync(Session session, CancellationToken cancel)
+    {
+        if (
+            Levels.RequireAccounts((int)(await session.Client.VersionAsync(cancel)).Format, "sync into Eos") is
+            { } early
+        )
+            throw early.ToException();
+
+        var who = (await session.Client.AdministerAsync("whoami", "", [], cancel: cancel)).Records[0];
+        return IdOf("uid") == 0 ? null : new Owner(IdOf("uid"), IdOf("gid"));
+
+        uint IdOf(string key) => uint.Parse(who[key]!, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>The directory in which the top of a tree has a name. A local top may be a symbolic link.</summary>
+    private static ISyncDirectory OpenParent(Session session, Place top, Owner? creator, out string name)
+    {
+        if (top.Kind == PlaceKind.Remote)
+        {
+            name = top.Name;
+            return new EosDirectory(session.Client, RemotePath.Parent(top.Path), creator);
+        }
+
+        if (top.Path.Length == 0)
+            throw new EosException(Errno.NoEntry, "a path is empty");
+        var path = Path.GetFullPath(top.Path);
+        name = Directory.Exists(path) ? "." : Path.GetFileName(path);
+        return LocalDirectory.Open(name == "." ? path : Path.GetDirectoryName(path)!);
+    }
+}

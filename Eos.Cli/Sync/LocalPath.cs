@@ -1,0 +1,226 @@
+using System.Runtime.InteropServices;
+using Eos.Api;
+using Eos.Cli.Copying;
+using Eos.Client;
+using Eos.Kernel;
+using Microsoft.Win32.SafeHandles;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>
+/// The calls of 64-bit Linux for a path of any bytes. None follows a symbolic link at its end, and each fails with an
+/// <see cref="EosException"/>.
+/// </summary>
+/// <param name="bytes">They end with a zero.</param>
+/// <param name="text">The path for errors.</param>
+internal readonly partial struct LocalPath(byte[] bytes, string text)
+{
+    private const int Here = -100,
+        OfLinkItself = 0x100,
+        RemovesDirectory = 0x200,
+        CloseOnExec = 0x80000,
+        NoBlocking = 0x800,
+        OnlyPath = 0x200000,
+        NewForWriting = 0xc1,
+        MaxAttribute = 64 << 10;
+
+    private const uint OwnerOnly = 0x1c0;
+
+    private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
+
+    private static readonly int NoFollowing = IsArm ? 0x8000 : 0x20000,
+        OnlyDirectory = IsArm ? 0x4000 : 0x10000;
+
+    public static Owner Creator => new(geteuid(), Posix.Gid);
+
+    private byte[] Bytes => bytes;
+
+    public static LocalPath Of(string path) =>
+        new([.. path.Split('/').SelectMany(name => NameBytes.ToBytes($"/{name}")).Skip(1), 0], path);
+
+    public static LocalPath Of(SafeFileHandle descriptor, string text) =>
+        new(Terminated($"/proc/self/fd/{descriptor.DangerousGetHandle()}"), text);
+
+    public LocalPath Child(string name) =>
+        new([.. bytes.AsSpan(..^1), .. Terminated($"/{name}")], name == "." ? text : $"{text.TrimEnd('/')}/{name}");
+
+    public SafeFileHandle OpenDirectory() => Open(OnlyPath | OnlyDirectory);
+
+    /// <summary>It does not wait if the file has become a pipe.</summary>
+    public SafeFileHandle OpenToRead() => Open(NoBlocking);
+
+    public SafeFileHandle CreateFile() => Open(NewForWriting);
+
+    public List<string> ListNames()
+    {
+        const int lengthAt = 16,
+            nameAt = 19;
+        using var directory = Open(OnlyDirectory);
+        var (names, buffer) = (new List<string>(), new byte[32 << 10]);
+        for (int length; (length = Check(getdents64(directory, buffer, buffer.Length))) > 0; )
+        for (var at = 0; at < length; at += BitConverter.ToUInt16(buffer, at + lengthAt))
+            names.Add(NameBytes.ToText(buffer.AsSpan(at + nameAt, buffer.AsSpan(at + nameAt).IndexOf((byte)0))));
+        return names.FindAll(name => name is not ("." or ".."));
+    }
+
+    /// <returns>By `struct statx`, without attributes and target. Null: it does not exist.</returns>
+    public SyncEntry? Describe(string name, bool follows = false)
+    {
+        const uint basicFields = 0x7ff;
+        var status = new byte[256];
+        var result = statx(Here, bytes, follows ? 0 : OfLinkItself, basicFields, status);
+        if (result < 0 && (Errno)Marshal.GetLastPInvokeError() == Errno.NoEntry)
+            return null;
+
+        Check(result);
+        var (links, mode, inode, size) = (U32(16), BitConverter.ToUInt16(status, 28), U64(32), U64(40));
+        var (kind, major, minor) = ((LocalKind)(mode >> 12), U32(128), U32(132));
+        var modified = new Instant(((long)U64(112) * 1_000_000_000) + U32(120));
+        return new SyncEntry(
+            name,
+            kind,
+            kind == LocalKind.File ? size : 0,
+            modified,
+            mode & SyncEntry.Permissions,
+            new(U32(20), U32(24))
+        )
+        {
+            Device = (minor & 0xff) | (major << 8) | ((minor & ~0xffu) << 12),
+            Shared = kind == LocalKind.File && links > 1 ? (U64(136), inode) : null,
+        };
+
+        uint U32(int at) => BitConverter.ToUInt32(status, at);
+
+        ulong U64(int at) => BitConverter.ToUInt64(status, at);
+    }
+
+    public string ReadLink()
+    {
+        var target = new byte[4096];
+        return NameBytes.ToText(target.AsSpan(0, Check(readlink(bytes, target, target.Length))));
+    }
+
+    public List<string> ListAttributes()
+    {
+        var size = llistxattr(bytes, null, 0);
+        if (size == 0 || (size < 0 && (Errno)Marshal.GetLastPInvokeError() == Errno.NotSupported))
+            return [];
+
+        var names = new byte[MaxAttribute];
+        return
+        [
+            .. NameBytes
+                .ToText(names.AsSpan(0, Check(llistxattr(bytes, names, names.Length))))
+                .Split('\0', StringSplitOptions.RemoveEmptyEntries),
+        ];
+    }
+
+    public byte[] GetAttribute(string key)
+    {
+        var value = new byte[MaxAttribute];
+        return value[..Check(lgetxattr(bytes, Terminated(key), value, value.Length))];
+    }
+
+    public void SetAttribute(string key, byte[] value) =>
+        Check(lsetxattr(bytes, Terminated(key), value, value.Length, 0));
+
+    public void RemoveAttribute(string key) => Check(lremovexattr(bytes, Terminated(key)));
+
+    public void SetOwner(Owner owner) => Check(lchown(bytes, owner.Uid, owner.Gid));
+
+    public void SetMode(uint mode)
+    {
+        using var entry = Open(OnlyPath);
+        Check(chmod(Of(entry, text).Bytes, mode));
+    }
+
+    public void SetModified(Instant time)
+    {
+        const long omitted = (1 << 30) - 2;
+        Check(utimensat(Here, bytes, [0, omitted, time.Seconds, time.NanosecondOfSecond], OfLinkItself));
+    }
+
+    /// <summary>What is no regular file.</summary>
+    public void Create(SyncEntry entry) =>
+        Check(
+            entry.Kind switch
+            {
+                LocalKind.Directory => mkdir(bytes, OwnerOnly),
+                LocalKind.Link => symlink(Terminated(entry.Target), bytes),
+                _ => mknod(bytes, (uint)entry.Kind << 12, entry.Device),
+            }
+        );
+
+    public void LinkTo(LocalPath name) => name.Check(link(bytes, name.Bytes));
+
+    public void RenameTo(LocalPath name) => name.Check(rename(bytes, name.Bytes));
+
+    public void Remove(bool isDirectory) => Check(unlinkat(Here, bytes, isDirectory ? RemovesDirectory : 0));
+
+    private static byte[] Terminated(string name) => [.. NameBytes.ToBytes(name), 0];
+
+    private SafeFileHandle Open(int flags) =>
+        new(Check(open(bytes, flags | NoFollowing | CloseOnExec, 0x180)), ownsHandle: true);
+
+    private int Check(nint result) =>
+        result >= 0
+            ? (int)result
+            : throw new EosException(
+                (Errno)Marshal.GetLastPInvokeError(),
+                $"{text}: {Marshal.GetLastPInvokeErrorMessage()}"
+            );
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int open(byte[] path, int flags, uint mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint getdents64(SafeFileHandle directory, [Out] byte[] entries, nint size);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int statx(int directory, byte[] path, int flags, uint fields, [Out] byte[] status);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint readlink(byte[] path, [Out] byte[] target, nint size);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint llistxattr(byte[] path, [Out] byte[]? names, nint size);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint lgetxattr(byte[] path, byte[] key, [Out] byte[] value, nint size);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int lsetxattr(byte[] path, byte[] key, byte[] value, nint size, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int lremovexattr(byte[] path, byte[] key);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int lchown(byte[] path, uint uid, uint gid);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int chmod(byte[] path, uint mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int utimensat(int directory, byte[] path, long[] times, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int mkdir(byte[] path, uint mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int symlink(byte[] target, byte[] path);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int mknod(byte[] path, uint mode, ulong device);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int link(byte[] path, byte[] name);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int rename(byte[] path, byte[] name);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int unlinkat(int directory, byte[] path, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial uint geteuid();
+}

@@ -1,0 +1,90 @@
+using Eos.Cli.Render;
+using Eos.Kernel;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>Counts what a sync does, and shows its changes, failures and progress. Safe for concurrent use.</summary>
+/// <param name="listsChanges">Each change gets a line.</param>
+internal sealed class SyncReport(Session session, bool listsChanges) : IDisposable
+{
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _lock = new();
+    private readonly ProgressLine _progress = new(session);
+    private readonly long[] _counts = new long[Enum.GetValues<SyncAction>().Length];
+    private readonly List<Pairs> _changes = [];
+    private ulong _bytes;
+    private long _failures;
+    private long _shownAt;
+
+    /// <summary>Of the first failure.</summary>
+    public Errno Why { get; private set; }
+
+    private string Summary =>
+        $"{Count(SyncAction.Create)} created, {Count(SyncAction.Replace)} replaced, "
+        + $"{Count(SyncAction.Update)} updated, {Count(SyncAction.Remove)} removed, "
+        + $"{Count(SyncAction.None)} unchanged, {_failures} failed; {HumanSize.Format((long)_bytes)} copied";
+
+    public void Note(SyncAction action, string path, ulong bytes)
+    {
+        lock (_lock)
+        {
+            _counts[(int)action]++;
+            _bytes += bytes;
+            if (listsChanges && action != SyncAction.None)
+                List($"{action}".ToLowerInvariant(), path);
+            if (TimeProvider.System.GetElapsedTime(_shownAt) < ProgressInterval)
+                return;
+
+            _shownAt = TimeProvider.System.GetTimestamp();
+            _progress.Show(Summary);
+        }
+    }
+
+    public void Fail(EosException failure)
+    {
+        lock (_lock)
+        {
+            Why = _failures++ == 0 ? failure.Why : Why;
+            _progress.Clear();
+            session.Terminal.WriteFailure(failure.Why, failure.Message);
+        }
+    }
+
+    public void PrintSummary()
+    {
+        _progress.Clear();
+        var record = new Pairs()
+            .Add("created", Count(SyncAction.Create))
+            .Add("replaced", Count(SyncAction.Replace))
+            .Add("updated", Count(SyncAction.Update))
+            .Add("removed", Count(SyncAction.Remove))
+            .Add("unchanged", Count(SyncAction.None))
+            .Add("failed", _failures)
+            .Add("bytes", (long)_bytes);
+        session.Out.WriteLine(
+            session.Options.Form switch
+            {
+                Form.Json => Pairs.Envelope([.. _changes, record], (int)Why),
+                Form.Monitoring => record.Line(),
+                _ => Summary,
+            }
+        );
+    }
+
+    public void Dispose() => _progress.Dispose();
+
+    private long Count(SyncAction action) => _counts[(int)action];
+
+    private void List(string action, string path)
+    {
+        _progress.Clear();
+        var record = new Pairs().Add("action", action).Add("path", path);
+        if (session.Options.Form == Form.Json)
+            _changes.Add(record);
+        else
+            session.Out.WriteLine(
+                session.Options.Form == Form.Monitoring ? record.Line() : $"{action} {PlainText.OneLine(path)}"
+            );
+    }
+}

@@ -1,0 +1,341 @@
+using System.Collections.Concurrent;
+using Eos.Cli.Copying;
+using Eos.Kernel;
+using Eos.Layouts;
+
+namespace Eos.Cli.Sync;
+
+internal sealed record SyncOptions(int Jobs, OwnerMap Owners)
+{
+    public bool Deletes { get; init; }
+
+    public bool ComparesChecksums { get; init; }
+
+    public bool IsDryRun { get; init; }
+
+    public bool Widens { get; init; }
+}
+
+/// <summary>
+/// Makes a tree like another, directory by directory. It keeps no state, so to resume is to run it again. A failure
+/// stops only its entry.
+/// </summary>
+internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposable
+{
+    private const uint OwnerBits = 0x1c0;
+
+    private readonly SemaphoreSlim _jobs = new(options.Jobs);
+
+    /// <summary>Directories that may be walked beside their siblings.</summary>
+    private readonly SemaphoreSlim _walks = new(Math.Max(1, options.Jobs / 4));
+
+    /// <summary>The first name in the target of each file with hard links. Null: it has failed.</summary>
+    private readonly ConcurrentDictionary<(ulong, ulong), Task<FirstName?>> _firstNames = [];
+
+    public async Task RunAsync(
+        ISyncDirectory source,
+        string from,
+        ISyncDirectory target,
+        string to,
+        CancellationToken cancel
+    )
+    {
+        var top = await source.DescribeAsync(from, cancel)
+            ?? throw new EosException(Errno.NoEntry, $"{source.PathOf(from)}: no such directory");
+        var existing = await target.DescribeAsync(to, cancel);
+        if (top.Kind != LocalKind.Directory || existing is { Kind: not LocalKind.Directory })
+            throw new EosException(
+                Errno.NotADirectory,
+                $"{(top.Kind != LocalKind.Directory ? source.PathOf(from) : target.PathOf(to))}: is not a directory"
+            );
+        await SyncAsync(new Pair(source, top, target, existing, to) { IsTop = true }, cancel);
+    }
+
+    public void Dispose()
+    {
+        _jobs.Dispose();
+        _walks.Dispose();
+    }
+
+    private async Task SyncAsync(Pair pair, CancellationToken cancel)
+    {
+        try
+        {
+            if ((pair.Entry?.Failure ?? pair.Existing?.Failure) is { } failure)
+                throw failure;
+            if (pair.Entry?.Widening is { } reason && !options.Widens)
+                throw new EosException(
+                    Errno.NotPermitted,
+                    $"{pair.Source.PathOf(pair.Entry.Name)}: left out, because {reason}; --widen copies it"
+                );
+            if (pair.Existing is { } old && (pair.Entry is null || IsDirectory(old) != IsDirectory(pair.Entry)))
+            {
+                if (!options.Deletes && pair.Entry is not null)
+                    throw new EosException(Errno.Exists, $"{pair.Path}: is {old.Kind.Text()}; --delete replaces it");
+                await RemoveAsync(pair.Target!, old, cancel);
+                pair = pair with { Existing = null };
+            }
+
+            if (pair.Entry is not null)
+                await (
+                    IsDirectory(pair.Entry) ? SyncDirectoryAsync(pair, cancel)
+                    : pair.Entry.Shared is null ? SyncFileAsync(pair, cancel)
+                    : SyncSharedAsync(pair, cancel)
+                );
+        }
+        catch (EosException failure) when (failure.Why != Errno.NoNetwork)
+        {
+            report.Fail(failure);
+        }
+        catch (IOException local)
+        {
+            report.Fail(Failure.OfLocal(pair.Path, local));
+        }
+    }
+
+    private static bool IsDirectory(SyncEntry entry) => entry.Kind == LocalKind.Directory;
+
+    private SyncEntry FindWanted(Pair pair, SyncEntry? existing)
+    {
+        var entry = options.Owners.Apply(pair.Entry!) with { Name = pair.Name };
+        if (pair.Target?.Creator is { } creator)
+            entry = SyncRule.ForOwner(entry, existing?.Owner ?? creator, options.Widens);
+        return pair.Target?.Adapt(entry, existing) ?? entry;
+    }
+
+    private async Task SyncDirectoryAsync(Pair pair, CancellationToken cancel)
+    {
+        using var source = pair.Source.Open(pair.Entry!);
+        var entries = await source.ListAsync(cancel);
+        if (pair.IsTop && options.Deletes && entries.Count == 0)
+            throw new EosException(
+                Errno.Invalid,
+                $"{source.PathOf("")}: is empty, so --delete would remove everything"
+            );
+
+        var existing = await PrepareAsync(pair, cancel);
+        using (var target = existing is null ? null : pair.Target!.Open(existing))
+        {
+            var others = (pair.Existing is null ? [] : await target!.ListAsync(cancel)).ToDictionary(one => one.Name);
+            var pairs = entries.ConvertAll(entry => new Pair(
+                source,
+                entry,
+                target,
+                others.Remove(entry.Name, out var old) ? old : null,
+                entry.Name
+            )
+            {
+                Above = pair.Path,
+            });
+            if (options.Deletes)
+                pairs.InsertRange(0, others.Values.Select(old => new Pair(source, null, target, old, old.Name)));
+            await SyncAllAsync(pairs, cancel);
+            if (!options.IsDryRun)
+                target!.Flush();
+        }
+
+        var action = SyncRule.Compare(FindWanted(pair, pair.Existing), pair.Existing);
+        if (!options.IsDryRun)
+            await FinishAsync(pair, cancel);
+        if (pair.Existing is not null)
+            report.Note(action, pair.Path, 0);
+    }
+
+    /// <returns>A directory that its owner can change; null: a dry run has not created it.</returns>
+    private async Task<SyncEntry?> PrepareAsync(Pair pair, CancellationToken cancel)
+    {
+        if (pair.Existing is null)
+            report.Note(SyncAction.Create, pair.Path, 0);
+        if (options.IsDryRun)
+            return pair.Existing;
+
+        var wanted = FindWanted(pair, pair.Existing);
+        if (pair.Existing is not { } existing)
+        {
+            await pair.Target!.CreateAsync(wanted, cancel);
+            return await DescribeAsync(pair, cancel);
+        }
+
+        // Only a directory that has changed needs it, and its source's time has changed with it.
+        if (
+            pair.Target!.Creator is not null
+            && (existing.Mode & OwnerBits) != OwnerBits
+            && existing.Modified != wanted.Modified
+        )
+            await pair.Target.SetAsync(existing.WithMode(existing.Mode | OwnerBits), existing, cancel);
+        return existing;
+    }
+
+    private async Task SyncAllAsync(List<Pair> pairs, CancellationToken cancel)
+    {
+        var running = new List<Task>();
+        try
+        {
+            foreach (var pair in pairs)
+            {
+                var isWalk = pair.Entry is { } entry && IsDirectory(entry);
+                if (!isWalk)
+                    await _jobs.WaitAsync(cancel);
+                if (isWalk && !await _walks.WaitAsync(0, cancel))
+                    await SyncAsync(pair, cancel);
+                else
+                    running.Add(RunAsync(pair, isWalk ? _walks : _jobs));
+                if (running.Count > 2 * options.Jobs)
+                    running.RemoveAll(task => task.IsCompletedSuccessfully);
+                if (running.Exists(task => task.IsFaulted))
+                    break;
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(running);
+        }
+
+        async Task RunAsync(Pair pair, SemaphoreSlim slots)
+        {
+            try
+            {
+                await Task.Yield();
+                await SyncAsync(pair, cancel);
+            }
+            finally
+            {
+                slots.Release();
+            }
+        }
+    }
+
+    private async Task SyncFileAsync(Pair pair, CancellationToken cancel)
+    {
+        var wanted = FindWanted(pair, pair.Existing);
+        var action = SyncRule.Compare(wanted, pair.Existing, await CompareBytesAsync(pair, cancel));
+        var isFile = wanted.Kind == LocalKind.File;
+        if (action == SyncAction.Update && !options.IsDryRun)
+            await pair.Target!.SetAsync(wanted, pair.Existing!, cancel);
+        if (action is SyncAction.Create or SyncAction.Replace && !options.IsDryRun)
+        {
+            await using var bytes = isFile ? await pair.Source.ReadAsync(pair.Entry!, cancel) : null;
+
+            // A write through a link would change other names too.
+            if (pair.Existing is { } old && !(isFile && old is { Kind: LocalKind.File, Shared: null }))
+                await pair.Target!.RemoveAsync(old, cancel);
+            await (
+                bytes is null
+                    ? pair.Target!.CreateAsync(FindWanted(pair, null), cancel)
+                    : pair.Target!.WriteAsync(FindWanted(pair, null), bytes, cancel)
+            );
+            if (bytes is null)
+                await FinishAsync(pair, cancel);
+        }
+
+        report.Note(action, pair.Path, action is SyncAction.Create or SyncAction.Replace ? wanted.Size : 0);
+    }
+
+    private async Task SyncSharedAsync(Pair pair, CancellationToken cancel)
+    {
+        var own = new TaskCompletionSource<FirstName?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var named = _firstNames.GetOrAdd(pair.Entry!.Shared!.Value, own.Task);
+        if (named == own.Task)
+        {
+            try
+            {
+                await SyncFileAsync(pair, cancel);
+                own.SetResult(
+                    new FirstName(
+                        pair.Path,
+                        pair.Target is null ? null : (await pair.Target.DescribeAsync(pair.Name, cancel))?.Shared
+                    )
+                );
+            }
+            finally
+            {
+                own.TrySetResult(null);
+            }
+
+            return;
+        }
+
+        var first = await named
+            ?? throw new EosException(
+                Errno.TryAgain,
+                $"{pair.Path}: left out, because another name of its file has failed"
+            );
+        var action =
+            pair.Existing is null ? SyncAction.Create
+            : first.Shared is not null && first.Shared == pair.Existing.Shared ? SyncAction.None
+            : SyncAction.Replace;
+        if (action == SyncAction.Replace && !options.IsDryRun)
+            await pair.Target!.RemoveAsync(pair.Existing!, cancel);
+        if (action != SyncAction.None && !options.IsDryRun)
+            await pair.Target!.LinkAsync(pair.Name, first.Path, cancel);
+        report.Note(action, pair.Path, 0);
+    }
+
+    /// <returns>Null: times decide.</returns>
+    private async Task<bool?> CompareBytesAsync(Pair pair, CancellationToken cancel)
+    {
+        if (
+            !options.ComparesChecksums
+            || pair is not { Entry: { Kind: LocalKind.File } entry, Existing: { Kind: LocalKind.File } old }
+            || entry.Size != old.Size
+        )
+            return null;
+
+        var (known, directory, file) =
+            entry.Checksum == Checksum.None ? (old.Checksum, pair.Source, entry) : (entry.Checksum, pair.Target!, old);
+        if (entry.Size == 0 || known == Checksum.None || !ChecksumStream.Knows(known.Type))
+            return entry.Size == 0;
+
+        await using var bytes = await directory.ReadAsync(file, cancel);
+        await using var summing = new SummingStream(bytes, known.Type);
+        await summing.CopyToAsync(Stream.Null, cancel);
+        return summing.Finish() == known;
+    }
+
+    /// <summary>Sets the properties of what was created, or was changed by its entries.</summary>
+    private async Task FinishAsync(Pair pair, CancellationToken cancel)
+    {
+        var existing = await DescribeAsync(pair, cancel);
+        await pair.Target!.SetAsync(FindWanted(pair, existing), existing, cancel);
+    }
+
+    private static async Task<SyncEntry> DescribeAsync(Pair pair, CancellationToken cancel) =>
+        await pair.Target!.DescribeAsync(pair.Name, cancel)
+        ?? throw new EosException(Errno.NoEntry, $"{pair.Path}: was removed meanwhile");
+
+    private async Task RemoveAsync(ISyncDirectory directory, SyncEntry entry, CancellationToken cancel)
+    {
+        if (IsDirectory(entry))
+        {
+            if (directory.Creator is not null && (entry.Mode & OwnerBits) != OwnerBits && !options.IsDryRun)
+                await directory.SetAsync(entry.WithMode(entry.Mode | OwnerBits), entry, cancel);
+            using var below = directory.Open(entry);
+            foreach (var one in await below.ListAsync(cancel))
+                await RemoveAsync(below, one, cancel);
+        }
+
+        if (!options.IsDryRun)
+            await directory.RemoveAsync(entry, cancel);
+        report.Note(SyncAction.Remove, directory.PathOf(entry.Name), 0);
+    }
+
+    /// <summary>One name in the source and in the target.</summary>
+    /// <param name="Entry">Null: only the target has it.</param>
+    /// <param name="Target">Null: a dry run has not created it.</param>
+    private sealed record Pair(
+        ISyncDirectory Source,
+        SyncEntry? Entry,
+        ISyncDirectory? Target,
+        SyncEntry? Existing,
+        string Name
+    )
+    {
+        public bool IsTop { get; init; }
+
+        public string Above { get; init; } = "";
+
+        public string Path => Target?.PathOf(Name) ?? $"{Above}/{Name}";
+    }
+
+    private sealed record FirstName(string Path, (ulong, ulong)? Shared);
+}
