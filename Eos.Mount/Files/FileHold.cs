@@ -97,6 +97,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         _delegate = created.IsDelegated ? client : null;
         (_maxSize, _granted, _isUnsent) = (created.MaxSize, created.Granted, created.IsDelegated);
         DefersSettings = created.TakesSettings ? client : null;
+        if (created.Granted is not null)
+            SaveTickets();
     }
 
     /// <returns>Null: the client has none that allows reading.</returns>
@@ -261,10 +263,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
         if (Node.Open is null)
             await CloseAsync();
-        if (Node.Open != file)
-            return;
-        parts.Journal.Put(Table.Tickets, Node.Id, Ticket.ListCodec, [.. _tickets.Values]);
-        _isJournaled = true;
+        if (Node.Open == file)
+            SaveTickets();
     }
 
     public async Task CheckAsync()
@@ -282,6 +282,12 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         {
             _isChecking = false;
         }
+    }
+
+    private void SaveTickets()
+    {
+        parts.Journal.Put(Table.Tickets, Node.Id, Ticket.ListCodec, [.. _tickets.Values]);
+        _isJournaled = true;
     }
 
     private void ForgetDelegation() => (_delegate, _checked, DefersSettings) = (null, null, null);
@@ -307,14 +313,19 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     {
         if (!IsOn)
             return null;
-        var askedAt = parts.Nodes.Tick();
+        var (askedAt, before) = (parts.Nodes.Tick(), _tickets.GetValueOrDefault(client));
         try
         {
             var held = await (
                 AddressFor(client, needs) is { } at ? AskAsync(at) : parts.Finder.AtAsync(Node, client, AskAsync)
             );
-            if (held.Rights.HasFlag(_tickets.GetValueOrDefault(client)?.Rights ?? default) || kind == HoldKind.Renew)
+
+            // A renewal must not replace a ticket that has brought a grant of quota meanwhile.
+            var current = _tickets.GetValueOrDefault(client);
+            if (kind == HoldKind.Renew ? current == before : held.Rights.HasFlag(current?.Rights ?? default))
                 _tickets[client] = new(parts.Callers.LoginOf(client), held.Ticket, held.Rights);
+            if (held.Granted is not null && Node.Open == file)
+                SaveTickets();
             parts.Nodes.Learn(Node, held.Entry, askedAt);
             if (held.IsRemoved && !Node.IsRemoved)
             {

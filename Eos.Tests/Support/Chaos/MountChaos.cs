@@ -20,7 +20,7 @@ internal static class MountChaos
         ((SEED % 3)) || eos fs config $disk configstatus=drain
         python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py shared_log stop & logger=$!
         mkdir -m 777 $A/quota; eos quota set -u 4002 -v 8M -i 100 -p $E/quota; eos space quota default on
-        cp $REPOSITORY/Eos.Tests/Support/mount-sharing.py .
+        cp $REPOSITORY/Eos.Tests/Support/mount-sharing.py .; sleep 2 # until all gateways know the quota node
         A=$A/quota as 4002 /usr/bin/python3 mount-sharing.py granted & filler=$!
         victim=$(eos status | sed -n "s/^node$NODE pid=\([0-9]*\).*/\1/p")
         python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py close_to_open $SEED stop > $ROOT/checked & checker=$!
