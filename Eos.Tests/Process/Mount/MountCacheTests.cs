@@ -12,7 +12,9 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
             count() { eos ns stat -m | grep -oPm1 "cmd=$1 total=\K\d+" || echo 0; }
             mkdir tree m; (cd tree; seq 40 | split -l 1); 
             settings() { echo $(($(count Chmod) + $(count Utimes))); }
+            stores() { echo $(($(count Touch) + $(count OpenWrite) + $(count OpenUpdate))); }; stored=$(stores)
             before=$(settings); tar -c tree | tar -x -C $A; test $(settings) -lt $((before + 20))
+            test $(stores) -lt $((stored + 100)) # two commits for each of 40 files, and room for retries
             is "$(stat -c '%a %Y' tree/*)" "$(stat -c '%a %Y' $B/tree/*)"
             eos mount m --path $E --cache 30; before=$(count Stat)
             for file in tree/*; do test -s m/$file; done; test $(count Stat) -lt $((before + 20))
