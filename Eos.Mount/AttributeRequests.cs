@@ -72,7 +72,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var node = parts.Nodes[request.Node];
         var needs = (Rights)request.U32();
         if (!node.IsRemoved)
-            await parts.Finder.LocateAsync(node, request.Caller, needs);
+            await CheckAsync(node, request.Caller, needs);
         if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
             throw new EosException(Errno.AccessDenied, "it is no program");
     }
@@ -101,6 +101,25 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             .U64(room?.Files?.Max ?? 0)
             .U64(room?.Files?.Left ?? 0);
         request.Answer(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
+    }
+
+    /// <summary>Asks the instance, unless a binding lease covers an earlier answer.</summary>
+    private async Task CheckAsync(Node node, EosClient caller, Rights needs)
+    {
+        var directory =
+            node.IsDirectory ? node
+            : node is { Place: null, Stored.IsSpread: false, Names: [var named] } ? named.Parent
+            : null;
+        var known =
+            directory is not null && node.Allowed is { } last && parts.Leases.IsCurrent(directory, last.Asked, caller)
+                ? node.Allowed
+                : null;
+        if (known?.Rights.HasFlag(needs) == true)
+            return;
+        var asked = parts.Leases.Ask(caller);
+        await parts.Finder.LocateAsync(node, caller, needs);
+        if (directory is not null && !node.Stored.NeedsOpen && parts.Leases.TakePath(directory, asked, isUrgent: true))
+            node.Allowed = (known?.Asked ?? asked, needs | (known?.Rights ?? default));
     }
 
     /// <returns>Null: the directory is gone, or closed to the caller.</returns>

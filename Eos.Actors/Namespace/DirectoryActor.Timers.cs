@@ -28,7 +28,11 @@ public sealed partial class DirectoryActor
                 new Tick(),
                 OpenRules.TimeToNextIdle(_state, facts, _parts.Settings.TickInterval)
             );
-        if (!_state.Kept.IsEmpty && !Timers.IsTimerActive("kept") && _state.Kept.Values.Any(until => until > facts.Now))
+        if (
+            !_state.Kept.IsEmpty
+            && !Timers.IsTimerActive("kept")
+            && _state.Kept.Any(kept => kept.Value > facts.Now || _state.UnlinkedOf(kept.Key).IsEmpty)
+        )
             Timers.StartSingleTimer("kept", new Tick(), OpenStateRules.Grace);
 
         var hasLeaving = !_state.Outbox.IsEmpty || !_state.Moves.IsEmpty;

@@ -38,7 +38,12 @@ public static class DirectoryRules
         var expired = OpenRules.Expired(s, facts.ExpiryTime);
         var deletions = facts.DeletionPause.StopsCleanup ? [] : DeletionRules.Repeat(s, facts.Settings.OrdersPerTick);
         var stamp = new Stamp(op, 0, facts.Now);
-        IEvent[] swept = [.. RangeLockRules.Sweep(s, stamp), .. OpenRules.ReleaseIdle(s, stamp, facts)];
+        IEvent[] swept =
+        [
+            .. RangeLockRules.Sweep(s, stamp),
+            .. OpenRules.ReleaseIdle(s, stamp, facts),
+            .. OpenStateRules.Sweep(s, stamp),
+        ];
         return new Decision(
             expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,

@@ -117,12 +117,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         }
 
         var done = await MoveEntryAsync(order, Call);
-        if (done is not Done)
-            return done;
-        var moved = new MovedTree(Facts, Context);
-        await moved.DropLruRulesAsync(target.Path, tree.Id, parent, target.Directory);
-        if (target.Directory.IsPosix() && !parent.IsPosix())
-            await moved.MakePosixAsync(target.Path, tree.Id);
+        if (done is Done)
+            await new MovedTree(Facts, Context).AdaptAsync(target.Path, tree.Id, parent, target.Directory);
         return done;
     }
 
@@ -171,18 +167,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             await MarkDeletedAsync(order.Source, order.Name);
         await new VersionMover(Facts, Context).MoveAsync(order.Source, order.Name, order.Target, target.Path);
 
-        // The tape system has not heard of a file that comes from another directory.
         var isClosed =
-            events is not null
-            && (
-                isUpload
-                || (
-                    order.Source != order.Target
-                    && !file.File.IsOnTape()
-                    && await events.HasTapeAsync(WorkflowNames.CloseWrite, to.Record)
-                    && !await events.HasTapeAsync(WorkflowNames.CloseWrite, from.Record)
-                )
-            );
+            events is not null && (isUpload || await events.IsNewToTapeAsync(file.File, from.Record, to.Record));
         var unheard = isClosed
             ? await events!.FireAsync(WorkflowNames.CloseWrite, target.Path, to.Record, file.File)
             : null;

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -50,6 +51,9 @@ internal sealed class Node(ulong id, Entry stored)
 
     /// <summary>Of a file: the last open for reading that the instance has allowed.</summary>
     public CheckedOpen? Checked { get; set; }
+
+    /// <summary>What <c>access</c> was allowed, and the oldest question that has shown a part of it.</summary>
+    public (Question Asked, MountProtocol.Rights Rights)? Allowed { get; set; }
 
     /// <summary>How often the kernel was told of it, less what it has forgotten.</summary>
     public ulong Lookups { get; set; }

@@ -229,7 +229,27 @@ def exchanged():
     exchange("one", "d")
     assert (read(f"{A}/one/in"), read(f"{A}/d")) == (b"e", b"22")
     fails(errno.ENOENT, exchange, "two", "missing")
-    fails(errno.EINVAL, exchange, "two", "e/in")
+    exchange("two", "e/in")
+    assert (read(f"{B}/two"), read(f"{B}/e/in")) == (b"d", b"1")
+    os.mkdir(f"{A}/e/sub")
+    exchange("one", "e/sub")
+    assert (os.listdir(f"{A}/one"), read(f"{A}/e/sub/in")) == ([], b"e")
+
+
+def emptied():
+    """New files are removed and replaced elsewhere before their first bytes are stored."""
+    for pause in 0, 7:
+        for how in "remove", "rename":
+            file = os.open(f"{A}/{how}{pause}", os.O_RDWR | os.O_CREAT)
+            os.write(file, b"one")
+            write(f"{B}/new", b"new")
+            os.unlink(f"{B}/{how}{pause}") if how == "remove" else os.rename(f"{B}/new", f"{B}/{how}{pause}")
+            time.sleep(pause)
+            os.write(file, b"two")
+            os.fsync(file)
+            assert (os.pread(file, 9, 0), os.fstat(file).st_nlink) == (b"onetwo", 0)
+            os.close(file)
+            assert how == "remove" or read(f"{A}/{how}{pause}") == b"new"
 
 
 def sparse():

@@ -106,11 +106,18 @@ public static class EntryRules
                 return c.Refuse(Errno.NoEntry, $"no such file or directory '{name}'");
             if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, entry) is { } denied)
                 return c.Refuse(denied);
-            if (!EntryRoles.OfName(name).IsListed() || s.Entries.Find(HiddenNames.VersionsOf(name)) is not null)
-                return c.Refuse(Errno.Invalid, $"'{name}' is a hidden name, or has versions");
         }
 
-        return Decision.Accept(new PosixProtocol.Exchanged(c.StampAt(facts), c.One, c.Other), c.Done());
+        var stamp = c.StampAt(facts);
+        var exchanged = Decision.Accept(new PosixProtocol.Exchanged(stamp, c.One, c.Other), c.Done());
+        var (one, other) = (HiddenNames.VersionsOf(c.One), HiddenNames.VersionsOf(c.Other));
+        return (s.Entries.Find(one), s.Entries.Find(other)) switch
+        {
+            (null, null) => exchanged,
+            (_, null) => exchanged.And(new EntryRenamed(stamp, one, other)),
+            (null, _) => exchanged.And(new EntryRenamed(stamp, other, one)),
+            _ => exchanged.And(new PosixProtocol.Exchanged(stamp, one, other)),
+        };
     }
 
     private static bool IsPublication(Rename c) =>

@@ -110,8 +110,13 @@ internal static class OpenStateRules
             : [];
     }
 
-    /// <summary>
-    /// Whether the events may wait for the directory's next write. Mounts repeat them.
+    /// <summary>Forgets the removed files without replicas that no mount has open any more.</summary>
+    public static IEnumerable<IEvent> Sweep(DirectoryState s, Stamp stamp) =>
+        s
+            .Kept.Where(kept => kept.Value <= stamp.At && s.UnlinkedOf(kept.Key).IsEmpty)
+            .Select(kept => new OpenStateSet(stamp, "", kept.Key, null) { IsUrgent = true });
+
+    /// <summary>Whether the events may wait for the directory's next write. Mounts repeat them.
     /// </summary>
     public static bool AreSoft(ImmutableArray<IEvent> events) => events is [OpenStateSet { IsUrgent: false }];
 

@@ -52,7 +52,7 @@ public static class MoveRules
         if (s.Self is not { } self)
             return [];
         return s
-            .Moves.Values.Where(move => move.Entry is not null)
+            .Moves.Values.Where(move => move.Entry is not null && !s.Prepared.Values.Any(held => held.Op == move.Op))
             .Select(move =>
             {
                 var call = new Call(move.Op, 0, Caller.Root);
@@ -69,6 +69,8 @@ public static class MoveRules
     {
         var op = c.Call.Op;
         var done = new Done(c.Directory, op);
+        if (c.Exchanges is not null && s.Moves.TryGetValue(op, out var left))
+            return Decision.Answer(ReplyOf(c, left));
         if (s.Prepared.TryGetValue(c.Name, out var held))
             return held.Op == op && (!c.IsLink || held.Source == c.Source)
                 ? Decision.Answer(done)
@@ -84,11 +86,18 @@ public static class MoveRules
 
         var refusal = EosPath.CheckName(c.Name)
             ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameIn)
-            ?? ValidateReplacing(s, c);
+            ?? (c.Exchanges is { } other ? ValidateLeaving(s, c.Call, c.Name, other.Child) : ValidateReplacing(s, c));
         if (refusal is not null)
             return c.Refuse(refusal);
         var prepared = new MovePrepared(c.StampAt(facts), c.Name, c.Source) { Displaces = c.Displaces };
-        return Decision.Accept(prepared, done);
+        if (c.Exchanges is null)
+            return Decision.Accept(prepared, done);
+        var leaves = new EntryMoved(prepared.Stamp, c.Name, c.Source, c.Exchanges.NewName);
+        return new Decision(
+            [prepared, leaves],
+            new MoveCommitted(c.Directory, op, s.Departing(s.Entries.Find(c.Name)!)),
+            []
+        );
     }
 
     /// <summary>What is against an entry coming under a name that is there.</summary>
@@ -116,19 +125,18 @@ public static class MoveRules
         if (AnswerWithoutCommit(s, c, facts) is { } answer)
             return answer;
 
-        var entry = s.Entries.Find(c.Name);
-        if (entry is null || !IsMeant(c, entry))
-            return Abort(c, new Refusal(Errno.NoEntry, $"no such file or directory '{c.Name}'"), facts);
-        if (entry is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode)
-            return Abort(c, new Refusal(Errno.AccessDenied, $"'{c.Name}' is a quota node and can't be renamed"), facts);
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, entry) is { } denied)
-            return Abort(c, denied, facts);
+        var refusal = ValidateLeaving(s, c.Call, c.Name, c.Child)
+            ?? (c.Incoming is null ? null : AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameIn));
+        if (refusal is not null)
+            return Abort(c, refusal, facts);
+        var entry = s.Entries.Find(c.Name)!;
         if (HardLinkRules.IsShared(entry))
             return HardLinkRules.Leave(s, c, (FileEntry)entry, facts);
-        return Decision.Accept(
+        var moved = Decision.Accept(
             new EntryMoved(c.StampAt(facts), c.Name, c.Target, c.NewName),
             new MoveCommitted(c.Directory, c.Call.Op, s.Departing(entry))
         );
+        return c.Incoming is null ? moved : moved.And(new MoveFinished(c.StampAt(facts), c.Name, c.Incoming));
     }
 
     /// <summary>It was decided before, or can't be now. Null: it is to be decided.</summary>
@@ -137,9 +145,17 @@ public static class MoveRules
             ? Decision.Answer(ReplyOf(c, outcome))
             : AnswerRepeated(s, c) ?? AnswerUnlessLive(s, c, facts) ?? AwaitNames(s, c, facts);
 
-    /// <summary>The name may have become another entry's since the gateway looked.</summary>
-    private static bool IsMeant(CommitMove c, DirectoryEntry entry) =>
-        c.Child == default ? entry is FileEntry : entry is ChildEntry child && child.Id == c.Child;
+    /// <param name="meant">A sub-directory, or 0 for a file: the name may have become another entry's since the gateway
+    /// looked.</param>
+    private static Refusal? ValidateLeaving(DirectoryState s, Call call, string name, DirectoryId meant)
+    {
+        var entry = s.Entries.Find(name);
+        if (entry is null || ((entry as ChildEntry)?.Id ?? default) != meant)
+            return new Refusal(Errno.NoEntry, $"no such file or directory '{name}'");
+        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode
+            ? new Refusal(Errno.AccessDenied, $"'{name}' is a quota node and can't be renamed")
+            : AccessRules.Check(call.Caller, s.Self!, Intent.RenameOut, entry);
+    }
 
     private static IReply ReplyOf(IMove c, MoveOutcome outcome) =>
         outcome.Entry is { } entry
@@ -179,6 +195,12 @@ public static class MoveRules
     {
         var stamp = new Stamp(held.Op, 0, facts.Now);
         var settling = Settling(held.Source, held.Op, entry);
+        if (entry is null && s.Moves.GetValueOrDefault(held.Op)?.Entry is { } counterpart)
+            return new Decision(
+                [new MoveFinished(stamp, held.Name, counterpart), new MoveSettled(stamp)],
+                reply,
+                settling
+            );
         if (entry is null)
             return Decision.Accept(new MoveCancelled(stamp, held.Name), reply, settling);
 

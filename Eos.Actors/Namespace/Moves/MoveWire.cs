@@ -13,6 +13,16 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoveWire
 {
+    internal static readonly Shape<Counterpart> CounterpartCodec = new(
+        "move-counterpart",
+        (v, w) =>
+        {
+            w.UInt(1, v.Child.Value);
+            w.Text(2, v.NewName);
+        },
+        r => new Counterpart(new DirectoryId(r.UInt(1)), r.Text(2))
+    );
+
     private static readonly Shape<PreparedMove> PreparedCodec = new(
         "prepared-move",
         (v, w) =>
@@ -63,11 +73,13 @@ public static class MoveWire
                     w.Flag(5, m.IsDirectory);
                     w.Flag(6, m.Overwrite);
                     w.Flag(7, m.IsLink);
+                    w.Part(8, CounterpartCodec, m.Exchanges);
                     w.Part(12, HandoverWire.Displaced, m.Displaces);
                 },
                 r => new PrepareMove(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(4)), r.Flag(5), r.Flag(6))
                 {
                     IsLink = r.Flag(7),
+                    Exchanges = r.OptionalPart(8, CounterpartCodec),
                     Displaces = r.OptionalPart(12, HandoverWire.Displaced),
                 }
             ),
@@ -79,6 +91,7 @@ public static class MoveWire
                     w.UInt(4, m.Target.Value);
                     w.Text(5, m.NewName);
                     w.UInt(6, m.Child.Value);
+                    w.Part(7, Entry, m.Incoming);
                 },
                 r => new CommitMove(
                     To(r),
@@ -88,6 +101,9 @@ public static class MoveWire
                     r.Text(5),
                     new DirectoryId(r.UInt(6))
                 )
+                {
+                    Incoming = r.OptionalPart(7, Entry),
+                }
             ),
             Command<FinishMove>(
                 "dir.finish-move",

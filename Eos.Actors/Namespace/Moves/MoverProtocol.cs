@@ -12,7 +12,11 @@ public sealed record DirectoryMove(
     DirectoryId Child,
     DirectoryId Target,
     string NewName
-);
+)
+{
+    /// <summary>Null: it is no exchange. In an exchange, <see cref="Child"/> is 0 for a file.</summary>
+    internal DirectoryProtocol.Counterpart? Exchanges { get; init; }
+}
 
 /// <summary>
 /// Moving a directory into another directory. One entity does all such moves, one after the other, so that no two of

@@ -39,7 +39,10 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
         var hasHappened = seen.Answer is Found { Earlier: Done };
         if (!hasHappened)
         {
-            foreach (var question in Climb())
+            foreach (
+                var question in Climb(_move.Target, _move.Child)
+                    .Concat(Climb(_move.Source, _move.Exchanges?.Child ?? default))
+            )
                 yield return question;
             if (End.Why != Errno.None)
                 yield break;
@@ -47,41 +50,61 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
 
         var prepare = Ask(
             new PrepareMove(_move.Target, order.Call, _move.NewName, _move.Source, IsDirectory: true, Overwrite: false)
+            {
+                Exchanges = _move.Exchanges,
+            }
         );
         yield return prepare;
-        if (prepare.Answer is not Done)
+        var counterpart = (prepare.Answer as MoveCommitted)?.Entry;
+        if (prepare.Answer is not Done && counterpart is null)
         {
             Refuse(prepare.Answer);
             yield break;
         }
         var commit = Ask(
             new CommitMove(_move.Source, order.Call, _move.Name, _move.Target, _move.NewName, _move.Child)
+            {
+                Incoming = counterpart,
+            }
         );
         yield return commit;
-        if (commit.Answer is MoveCommitted { Entry: ChildEntry child })
-        {
-            yield return Ask(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, child));
-            foreach (var question in Adopt(child))
-                yield return question;
-            yield return Ask(new SettleMove(_move.Source, order.Call with { Caller = Caller.Root }));
-        }
-        else if (commit.Answer is not Done)
+        if (commit.Answer is not (MoveCommitted or Done))
         {
             if (commit.Answer is MoveRefused)
                 yield return Ask(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, null));
             Refuse(commit.Answer);
+            yield break;
         }
+
+        var moved = (commit.Answer as MoveCommitted)?.Entry;
+        if (moved is not null)
+            yield return Ask(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, moved));
+        foreach (
+            var question in Settle(moved, _move.Source, _move.Target)
+                .Concat(Settle(counterpart, _move.Target, _move.Source))
+        )
+            yield return question;
+    }
+
+    /// <param name="entry">Null: there is none, or it is settled.</param>
+    private IEnumerable<MoverQuestion> Settle(DirectoryEntry? entry, DirectoryId from, DirectoryId to)
+    {
+        foreach (var question in entry is ChildEntry child ? Adopt(child, to) : [])
+            yield return question;
+        if (entry is not null)
+            yield return Ask(new SettleMove(from, order.Call with { Caller = Caller.Root }));
     }
 
     /// <summary>
     /// From the target to the root: none of them may be what is moved. Nobody else changes the way meanwhile.
     /// </summary>
-    private IEnumerable<MoverQuestion> Climb()
+    private IEnumerable<MoverQuestion> Climb(DirectoryId at, DirectoryId moved)
     {
-        var at = _move.Target;
+        if (moved == default)
+            yield break;
         for (var depth = 0; depth < MaxDepth; depth++)
         {
-            if (at == _move.Child)
+            if (at == moved)
             {
                 End = End with { Why = Errno.Invalid, Text = "a directory can't be moved below itself" };
                 yield break;
@@ -106,16 +129,14 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
     }
 
     /// <summary>The directory learns who is above it; one that was never begun is begun so.</summary>
-    private IEnumerable<MoverQuestion> Adopt(ChildEntry child)
+    private IEnumerable<MoverQuestion> Adopt(ChildEntry child, DirectoryId parent)
     {
-        var set = new SetParent(child.Id, new Call(newOp(), 0, Caller.Root), _move.Target, order.Number);
+        var set = new SetParent(child.Id, new Call(newOp(), 0, Caller.Root), parent, order.Number);
         var question = Ask(set);
         yield return question;
         if (question.Answer is not Unborn)
             yield break;
-        yield return Ask(
-            new Begin(child.Id, new Call(newOp(), 0, Caller.Root), child.Seed with { Parent = _move.Target })
-        );
+        yield return Ask(new Begin(child.Id, new Call(newOp(), 0, Caller.Root), child.Seed with { Parent = parent }));
         yield return Ask(set);
     }
 

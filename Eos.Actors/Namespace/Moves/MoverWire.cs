@@ -18,6 +18,7 @@ public static class MoverWire
             w.UInt(3, v.Child.Value);
             w.UInt(4, v.Target.Value);
             w.Text(5, v.NewName);
+            w.Part(6, MoveWire.CounterpartCodec, v.Exchanges);
         },
         r => new DirectoryMove(
             new DirectoryId(r.UInt(1)),
@@ -26,6 +27,9 @@ public static class MoverWire
             new DirectoryId(r.UInt(4)),
             r.Text(5)
         )
+        {
+            Exchanges = r.OptionalPart(6, MoveWire.CounterpartCodec),
+        }
     );
 
     private static readonly Shape<MoveBegun> BegunCodec = new(

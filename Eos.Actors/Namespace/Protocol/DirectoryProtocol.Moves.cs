@@ -34,6 +34,12 @@ public static partial class DirectoryProtocol
         /// </summary>
         internal bool IsLink { get; init; }
 
+        /// <summary>
+        /// The entry that has the name leaves at once, and comes back if the move is aborted. It is answered
+        /// <see cref="MoveCommitted"/> with that entry. Null: it is no exchange.
+        /// </summary>
+        internal Counterpart? Exchanges { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             MoveRules.PrepareMove(directory, this, facts);
     }
@@ -52,6 +58,9 @@ public static partial class DirectoryProtocol
         DirectoryId Child
     ) : IMove
     {
+        /// <summary>In an exchange, the entry that takes the name.</summary>
+        internal DirectoryEntry? Incoming { get; init; }
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.CommitMove(directory, this, facts);
@@ -175,6 +184,11 @@ public static partial class DirectoryProtocol
     }
 
     // values
+
+    /// <summary>The entry of the target that goes the other way in an exchange.</summary>
+    /// <param name="Child">The sub-directory that is meant; 0: a file.</param>
+    /// <param name="NewName">Its name in the source.</param>
+    internal sealed record Counterpart(DirectoryId Child, string NewName);
 
     /// <summary>A name that is held for an entry of another directory.</summary>
     public sealed record PreparedMove(string Name, OpId Op, DirectoryId Source, Instant At)

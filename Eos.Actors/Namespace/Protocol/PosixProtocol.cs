@@ -29,7 +29,8 @@ internal static class PosixProtocol
 
     public sealed record Exchange(DirectoryId Directory, Call Call, string One, string Other) : ICommand
     {
-        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [One, Other];
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
+            [One, Other, HiddenNames.VersionsOf(One), HiddenNames.VersionsOf(Other)];
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 

@@ -51,19 +51,25 @@ public sealed partial record DirectoryState
     private DirectoryState WithDetached(string lastName, FileRecord file)
     {
         var next = WithUnlinked(file.Id, file.Content.Locations);
-        if (!next.IsUnlinked(file.Id))
+        if (!next.IsUnlinked(file.Id) && (file.Opened is null || file.Opened.Successor == file.Id))
             return next;
         return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), file.WithLocations([]), lastName));
     }
 
-    internal DirectoryState WithDetachedEntry(DetachedEntry entry) =>
-        this with
-        {
-            Detached = Detached.Set(entry),
-            Kept = entry.File.Opened is { } state
-                ? Kept.SetItem(entry.File.Id, state.OpenUntil)
-                : Kept.Remove(entry.File.Id),
-        };
+    /// <summary>The record of a file without replicas stays only while a mount may have it open.</summary>
+    internal DirectoryState WithDetachedEntry(DetachedEntry entry)
+    {
+        var (id, hasReplicas) = (entry.File.Id, IsUnlinked(entry.File.Id));
+        if (entry.File.Opened is not { } state)
+            return this with
+            {
+                Detached = hasReplicas ? Detached.Set(entry) : Detached.Remove(entry.Name),
+                Kept = Kept.Remove(id),
+            };
+        var until =
+            !hasReplicas && state.Delegation?.Until > state.OpenUntil ? state.Delegation.Until : state.OpenUntil;
+        return this with { Detached = Detached.Set(entry), Kept = Kept.SetItem(id, until) };
+    }
 
     /// <summary>The filesystem has deleted these files, or nobody waits for it. Records that nobody needs go.</summary>
     internal DirectoryState WithDeletionsForgotten(FsId fs, ImmutableArray<FileId> files)

@@ -218,4 +218,11 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
                 })
             );
     }
+
+    /// <summary>Whether a file has moved into the reach of a tape system that has not heard of it.</summary>
+    public async Task<bool> IsNewToTapeAsync(FileRecord file, DirectoryRecord from, DirectoryRecord to) =>
+        from.Id != to.Id
+        && !file.IsOnTape()
+        && await HasTapeAsync(WorkflowNames.CloseWrite, to)
+        && !await HasTapeAsync(WorkflowNames.CloseWrite, from);
 }

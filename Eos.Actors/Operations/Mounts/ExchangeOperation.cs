@@ -1,42 +1,128 @@
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Roster;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`RENAME_EXCHANGE` within one directory. It needs what both renames would need.</summary>
+/// <summary><c>RENAME_EXCHANGE</c>. It needs what both renames would need.</summary>
 internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
+        var (one, end) = await FindAsync(request.From);
+        var (other, otherEnd) = await FindAsync(request.To);
+        if ((end ?? otherEnd) is { } failed)
+            return failed;
+        if (one.Found.Earlier is DirectoryProtocol.Done)
+            return new Done(Op);
         var trial = request with { IsExchange = false, IsTrial = true, IsExact = true, Overwrite = true };
         foreach (var rename in (Rename[])[trial, trial with { From = request.To, To = request.From }])
             if (await new RenameOperation(rename, Who, Facts).RunAsync(Context) is not Done and var refused)
                 return refused;
 
-        var (from, end) = await ParseAsync(request.From);
-        var (to, otherEnd) = await ParseAsync(request.To);
-        var (directory, missing) = (end ?? otherEnd) is { } failed ? new(failed) : await KnowAsync(from.Parent);
-        if (missing is not null)
-            return missing;
-        if (Facts.Format < Levels.OfOpenState || $"{from.Parent}" != $"{to.Parent}" || RulesOf(directory) is not null)
-            return Refuse(
-                Errno.Invalid,
-                $"{from}: names are exchanged within one directory, outside buckets with versions"
-            );
+        var done =
+            one.Found.Directory == other.Found.Directory
+                ? await ChangeAtAsync(one.Path.Parent, one.Path, at => new PosixProtocol.Exchange(
+                    at,
+                    Call,
+                    one.Path.Name,
+                    other.Path.Name
+                ))
+                : await ExchangeAcrossAsync(one, other);
+        foreach (var (path, found) in (Side[])[one, other])
+        {
+            Facts.Cache.Forget(found.Directory, path.Name);
+            Facts.Cache.Forget(found.Directory, HiddenNames.VersionsOf(path.Name));
+            Facts.Cache.Forget(found.Directory);
+        }
 
-        var done = await ChangeAtAsync(from.Parent, from, at => new PosixProtocol.Exchange(
-            at,
-            Call,
-            from.Name,
-            to.Name
-        ));
-        Facts.Cache.Forget(directory.Directory, from.Name);
-        Facts.Cache.Forget(directory.Directory, to.Name);
-        Facts.Cache.Forget(directory.Directory);
         return done;
+    }
+
+    private async Task<Result<Side>> FindAsync(string text)
+    {
+        var (path, end) = await ParseAsync(text);
+        if (end is not null)
+            return new(end);
+        var ((real, found), missing) = await LookAtAsync(path, Op);
+        var (directory, gone) = missing is null ? await KnowAsync(real.Parent) : new(missing);
+        if (gone is not null)
+            return new(gone);
+        return
+            Facts.Format < Levels.OfOpenState
+            || RulesOf(directory) is not null
+            || !EntryRoles.OfName(real.Name).IsListed()
+            ? Refuse(Errno.Invalid, $"{path}: hidden names and keys of a bucket with versions cannot be exchanged")
+            : new Side(real, found);
+    }
+
+    private async Task<IFinal> ExchangeAcrossAsync(Side one, Side other)
+    {
+        foreach (var (path, found) in (Side[])[one, other])
+        {
+            if (
+                await AskAsync(Lookup(found.Directory, HiddenNames.VersionsOf(path.Name))) is DirectoryProtocol.Found
+                {
+                    Entry: not null
+                }
+            )
+                return Refuse(Errno.Invalid, $"{path}: a file with versions is exchanged within its directory only");
+            if (
+                found.Entry is FileEntry { File.IsHardLink: true }
+                && await Shared.ValidateSpreadingAsync() is { } error
+            )
+                return Refuse(error, path);
+        }
+
+        var move = new DirectoryMove(
+            one.Found.Directory,
+            one.Path.Name,
+            one.Child,
+            other.Found.Directory,
+            other.Path.Name
+        )
+        {
+            Exchanges = new(other.Child, one.Path.Name),
+        };
+        if (
+            await Context.MoveDirectoryAsync(new MoverProtocol.MoveDirectory(Call, move))
+            is MoverProtocol.NotMoved refused
+        )
+            return Refuse(refused.Why, $"{one.Path}: {refused.Text}");
+        var warnings = (string?[])[await ArriveAsync(one, other), await ArriveAsync(other, one)];
+        return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
+    }
+
+    /// <summary>What follows a rename into another directory.</summary>
+    /// <returns>A warning, or null.</returns>
+    private async Task<string?> ArriveAsync(Side from, Side to)
+    {
+        Facts.Cache.Forget(to.Found.Directory, to.Path.Name);
+        if (from.Found.Entry is not FileEntry { File: var file })
+        {
+            Facts.Cache.Forget(from.Child);
+            await new MovedTree(Facts, Context).AdaptAsync(to.Path, from.Child, from.Found.Self, to.Found.Self);
+            return null;
+        }
+
+        if (file.IsHardLink)
+            await Shared.GatherAsync(from.Found.Directory, file.Link);
+        return
+            !file.IsLink
+            && WorkflowEvents.For(request.Head, Who, null, Facts, Context) is { } events
+            && await events.IsNewToTapeAsync(file, from.Found.Self, to.Found.Self)
+            ? (await events.FireAsync(WorkflowNames.CloseWrite, to.Path, to.Found.Self, file))?.Text
+            : null;
+    }
+
+    /// <param name="Path">Without links.</param>
+    private sealed record Side(EosPath Path, DirectoryProtocol.Found Found)
+    {
+        public DirectoryId Child => (Found.Entry as ChildEntry)?.Id ?? default;
     }
 }

@@ -30,8 +30,16 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     private async Task<List<KnownPlace>> FindLockedBucketsAsync(EosPath above) =>
         (await new BucketFinder(Facts, Context).FindBelowAsync(above)).FindAll(bucket => HasObjectLock(bucket.Record));
 
+    /// <summary>Adapts a tree that has moved to its new parent.</summary>
+    public async Task AdaptAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
+    {
+        await DropLruRulesAsync(path, top, from, to);
+        if (to.IsPosix() && !from.IsPosix())
+            await MakePosixAsync(path, top);
+    }
+
     /// <summary>A tree that has left the reach of an LRU rule loses the copies of it that it has inherited.</summary>
-    public async Task DropLruRulesAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
+    private async Task DropLruRulesAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
     {
         var left = from
             .Attributes.Where(rule => rule.Key.StartsWith(LruRules.Prefix, StringComparison.Ordinal))

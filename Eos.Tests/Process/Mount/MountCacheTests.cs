@@ -68,6 +68,18 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
+    public Task Leases_answer_access_until_the_permissions_change() =>
+        eos.RunAsync(
+            """
+            looks() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+'; }
+            mkdir -m 777 $A/d; echo text > $A/d/f; check() { as 4079 sh -c "test -r $A/d/f && test -w $A/d"; }
+            warm() { check; local before=$(looks); check && [ "$before" = "$(looks)" ]; }
+            for _ in $(seq 20); do ! warm || break; sleep 0.5; done; warm
+            chmod 755 $B/d; is refused "$(check || echo refused)"
+            """
+        );
+
+    [FuseFact]
     public Task A_ban_ends_the_opens_under_a_lease() =>
         eos.RunAsync(
             """

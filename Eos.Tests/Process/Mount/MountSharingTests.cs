@@ -18,6 +18,9 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("python3")]
+    public Task A_new_file_stays_usable_when_another_mount_removes_it() => eos.RunAsync($"{Calls} emptied");
+
+    [FuseFact("python3")]
     public Task An_open_file_keeps_its_permissions() => eos.RunAsync($"{Calls} permissions");
 
     [FuseFact("python3", "curl")]
