@@ -6,6 +6,7 @@ using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
 using Eos.Remoting;
+using Eos.Roster;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos;
@@ -23,6 +24,7 @@ internal static class NodeShards
         AwakeDirectories awake,
         Func<DirectoryId, Task> changed,
         Func<int> format,
+        NodeRoster? roster,
         IClock clock
     )
     {
@@ -59,7 +61,7 @@ internal static class NodeShards
             id => id[0] == SleepReader.Mark ? SleepReader.Props(parts, stores) : DirectoryActor.Props(id, parts),
             settings,
             new DirectoryExtractor(shards),
-            sharding.DefaultShardAllocationStrategy(settings),
+            AllocationOf(system, roster),
             new DirectoryProtocol.Stop()
         );
     }
@@ -74,7 +76,7 @@ internal static class NodeShards
                 new DirectoryExtractor(shards)
             );
 
-    public static IActorRef StartNumbers(ActorSystem system, IClock clock)
+    public static IActorRef StartNumbers(ActorSystem system, NodeRoster? roster, IClock clock)
     {
         var sharding = ClusterSharding.Get(system);
         var settings = SettingsOf(system);
@@ -83,12 +85,12 @@ internal static class NodeShards
             _ => IdAllocator.Props(() => LowestId(system, clock)),
             settings,
             new IdExtractor(),
-            sharding.DefaultShardAllocationStrategy(settings),
+            AllocationOf(system, roster),
             new DirectoryProtocol.Stop()
         );
     }
 
-    public static IActorRef StartMover(ActorSystem system, IActorRef directories)
+    public static IActorRef StartMover(ActorSystem system, NodeRoster? roster, IActorRef directories)
     {
         var sharding = ClusterSharding.Get(system);
         var settings = SettingsOf(system);
@@ -98,7 +100,7 @@ internal static class NodeShards
             _ => Mover.Props(directories, retry),
             settings,
             new MoverExtractor(),
-            sharding.DefaultShardAllocationStrategy(settings),
+            AllocationOf(system, roster),
             new DirectoryProtocol.Stop()
         );
     }
@@ -108,6 +110,12 @@ internal static class NodeShards
         var settings = system.IsEmbedded() ? EmbeddedSettingsOf(system) : ClusterShardingSettings.Create(system);
         var role = new Settings(system.Settings.Config, "eos.namespace").Text("role");
         return role.Length > 0 ? settings.WithRole(role) : settings;
+    }
+
+    private static IShardAllocationStrategy AllocationOf(ActorSystem system, NodeRoster? roster)
+    {
+        var balancer = ClusterSharding.Get(system).DefaultShardAllocationStrategy(SettingsOf(system));
+        return roster is null ? balancer : new HomeAllocation(balancer, roster);
     }
 
     /// <summary>

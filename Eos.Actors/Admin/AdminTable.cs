@@ -35,6 +35,7 @@ public static class AdminTable
         RestartVerbs.All,
         KeyVerbs.All,
         UpgradeVerbs.All,
+        SiteVerbs.All,
         FsVerbs.All,
         DiskVerbs.All,
         NodeAdminVerbs.All,

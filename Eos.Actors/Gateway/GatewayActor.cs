@@ -74,19 +74,16 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _toMake = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
 
         Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.Keeper.Forward); // it must not use up a worker
+        var relay = parts.Roster is null ? ActorRefs.Nobody : Context.ActorOf(HomeRelay.Props(parts), HomeRelay.Name);
+        Receive<IRequest>(request => HomeRelay.Takes(request, Sender, parts.Roster), relay.Forward);
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
         Receive<IRequest>(_ => { }); // not ready: the client repeats
         Receive<GatewaySignals.RunForService>(RunForService);
-        Receive<Acknowledge>(a =>
-        {
-            if (_workers.TryGetValue(a.Op, out var worker))
-                worker.Forward(a);
-        });
+        Receive<Acknowledge>(a => _workers.GetValueOrDefault(a.Op, relay).Forward(a));
         Receive<Abandon>(a =>
         {
-            if (_workers.TryGetValue(a.Op, out var worker))
-                worker.Tell(a);
-            else
+            _workers.GetValueOrDefault(a.Op, relay).Tell(a);
+            if (!_workers.ContainsKey(a.Op))
                 _admission.Forget(a.Op);
         });
         Receive<ViewProtocol.Published>(p =>
@@ -226,6 +223,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             PublicAccessLevel = _vid.PublicAccessLevel,
             Vid = _vid,
             Access = access,
+            ForwardedFrom = HomeRelay.GeotagOf(client, _parts.Roster),
             Elsewhere = request is ILook ? why => AccessJudge.After(access, who, why) : _ => null,
         };
         var operation =

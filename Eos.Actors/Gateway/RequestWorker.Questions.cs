@@ -184,7 +184,7 @@ internal sealed partial class RequestWorker : IOperationContext
     async Task<T?> IOperationContext.CarryAsync<T>(Func<Transfers.CarriedFiles, Task<T?>> use)
         where T : default
     {
-        if (_parts.Carried is not { } files)
+        if (_parts.Carried is not { } files || _request?.Facts.ForwardedFrom is not null)
             return default;
         var run = _run;
         _ = files

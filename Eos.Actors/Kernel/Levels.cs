@@ -45,6 +45,11 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the records of files say which mounts have them open.</summary>
     public const int OfOpenState = 5;
 
+    /// <summary>
+    /// The first format with trees, their feeds and mirrors, and with requests that other sites forward.
+    /// </summary>
+    public const int OfSites = 5;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 

@@ -25,7 +25,11 @@ public sealed record MasterParts(
     IActorRef Member,
     ImmutableArray<string> Members,
     IClock Date
-);
+)
+{
+    /// <summary>The nodes of the home site. The role moves to one of them by itself.</summary>
+    internal Func<ImmutableArray<string>> Preferred { get; init; } = () => [];
+}
 
 /// <summary>
 /// Has the master role, waits for it, or gives it up, as <see cref="MasterRules"/> say; carries out what administrators
@@ -186,7 +190,11 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         Handle(
             new MasterInput.Looked(
                 _standing.Master,
-                MasterBook.Wishes(picture.Values),
+                MasterRules.Prefer(
+                    MasterBook.Wishes(picture.Values),
+                    _standing.Master,
+                    [.. _parts.Preferred().Where(Candidates.ContainsKey)]
+                ),
                 Candidates.Keys.ToImmutableSortedSet()
             )
         );

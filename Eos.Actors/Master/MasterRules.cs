@@ -87,6 +87,15 @@ public static class MasterRules
             && holding.ContainsKey(holder)
         );
 
+    /// <summary>Asks for a preferred node while another one has the role, unless an administrator decides.</summary>
+    internal static MasterWishes Prefer(MasterWishes wishes, string holder, ImmutableArray<string> preferred) =>
+        preferred.IsEmpty || preferred.Contains(holder) || wishes is not { Failover: true, Wanted: "" }
+            ? wishes
+            : wishes with
+            {
+                Wanted = preferred.Contains(wishes.Last) ? wishes.Last : preferred[0],
+            };
+
     private static MasterState Standby(MasterState s) => MasterState.Start with { Leaves = s.Leaves };
 
     /// <summary>The node that shall have the role, if it lives.</summary>

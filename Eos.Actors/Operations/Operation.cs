@@ -18,6 +18,10 @@ namespace Eos.Operations;
 public abstract class Operation(Head head, VirtualIdentity who, OperationFacts facts)
     : DirectoryClient(head, who, facts)
 {
+    /// <summary>Where the client is. Without a geotag of its own, it is beside the node that it has asked.</summary>
+    private protected string Geotag =>
+        Who.Geotag.Length > 0 ? Who.Geotag : Facts.ForwardedFrom ?? Facts.Settings.Geotag;
+
     /// <summary>Does all that the request asks for.</summary>
     public Task<IFinal> RunAsync(IOperationContext context)
     {

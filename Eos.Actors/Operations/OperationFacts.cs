@@ -83,6 +83,9 @@ public sealed record OperationFacts(
 
     internal AccessBook Access { get; init; } = AccessBook.Empty;
 
+    /// <summary>The geotag of the node that has forwarded the request. Null: the client has asked this node.</summary>
+    internal string? ForwardedFrom { get; init; }
+
     /// <summary>The audit log wants to hear of files that were written.</summary>
     internal bool IsAudited { get; init; }
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Eos.Kernel;
 using Google.Protobuf;
 
 namespace Eos.Remoting;
@@ -33,10 +34,9 @@ internal sealed class NodeProbe(Config config)
         var port = int.Parse(place.AsSpan(colon + 1), CultureInfo.InvariantCulture);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(ConnectLimit);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(host, port, limit.Token).ConfigureAwait(false);
+            using var socket = await HostSockets.ConnectAsync(host, port, limit.Token).ConfigureAwait(false);
             limit.CancelAfter(AnswerLimit);
             await using var stream = await _credentials
                 .ConnectAsync(new NetworkStream(socket), "", isNode: false, limit.Token)

@@ -13,6 +13,9 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>The name of the node in `eos node ls`: its data port. Empty: it has no filesystems.</summary>
     public string DataPlace { get; init; } = "";
 
+    /// <summary>Where the node stands. Empty: it does not say.</summary>
+    public string Geotag { get; init; } = "";
+
     /// <summary>Where browsers find its console. Empty: it serves none.</summary>
     public string ConsoleUrl { get; init; } = "";
 
@@ -60,6 +63,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
 
     public string Place => Node.Place;
 
+    public string Site => Scheduling.Geotags.SiteOf(Geotag);
+
     /// <summary>Whether a word is the node's name, one of its addresses, or its host.</summary>
     public bool IsMeantBy(string text) =>
         text.Length > 0
@@ -104,6 +109,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             ("member", MemberTrouble),
             ("voters", Voters),
             ("unreached", UnreachedVoters),
+            ("geotag", Geotag),
         ];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
@@ -117,6 +123,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
         return new NodeInfo(node, Text("name"), Text("version"), levels)
         {
             DataPlace = Text("data"),
+            Geotag = Text("geotag"),
             ConsoleUrl = Text("console"),
             RootAddresses = Text("root"),
             Format = (int)Number("format"),

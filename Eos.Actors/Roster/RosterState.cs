@@ -67,6 +67,17 @@ internal sealed record RosterState(
     /// <inheritdoc cref="MembersRow"/>
     public ImmutableArray<string> Members { get; init; } = [];
 
+    /// <summary>
+    /// The home site that an administrator has named, or <see cref="Sites.NoHome"/>. Empty: the default.
+    /// </summary>
+    public string NamedHome { get; init; } = "";
+
+    /// <summary>A leader of an earlier release does not name them; then all members count as voters.</summary>
+    public List<string> Voters =>
+        Members.Intersect(Running.SelectMany(info => info.Voters.Split(' '))).ToList() is [_, ..] named
+            ? named
+            : [.. Members];
+
     public IEnumerable<NodeInfo> Running => NodeInfos.Where(IsRunning);
 
     public IEnumerable<NodeInfo> Away => NodeInfos.Except(Running);
@@ -91,6 +102,7 @@ internal sealed record RosterState(
         {
             Format = int.Parse(rows.GetValueOrDefault(FormatRow, "0"), CultureInfo.InvariantCulture),
             Store = rows.GetValueOrDefault(StoreId.Row),
+            NamedHome = rows.GetValueOrDefault(Sites.HomeRow, ""),
             Rotation = KeyRotation.Parse(rows.GetValueOrDefault(RotationRow, "")),
             SigningKeys = CapabilityKeyText.Read(rows.GetValueOrDefault(CapabilityKeyBook.Key, "")),
             Drains = NodeDrain.ParseAll(drains),

@@ -20,6 +20,9 @@ public static class Geotags
     /// <summary>The steps that two places have in common, as a geotag.</summary>
     public static string Shared(string one, string other) => string.Join("::", Steps(one).Take(Common(one, other)));
 
+    /// <summary>The first step. Empty: the place is not known.</summary>
+    internal static string SiteOf(string geotag) => Steps(geotag).FirstOrDefault("");
+
     private static string[] Steps(string geotag) =>
         geotag.Split("::", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

@@ -59,6 +59,9 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
     /// </summary>
     public int Parities { get; init; }
 
+    /// <summary>The first of scattered replicas goes as near to it as possible. Empty: it is not known.</summary>
+    internal string ClientGeotag { get; init; } = "";
+
     /// <summary>How often each group has had its turn.</summary>
     internal ulong Round { get; init; }
 
@@ -195,11 +198,9 @@ public static class Placement
             PlacementKind.Gathered => Geotags.Common(request.Policy.Geotag, c.Geotag),
             PlacementKind.Hybrid when n + 1 < request.Replicas => Geotags.Common(request.Policy.Geotag, c.Geotag),
             PlacementKind.Hybrid => -Geotags.Common(request.Policy.Geotag, c.Geotag),
-            _ => -Nearness(c, taken),
+            _ when taken.Count == 0 => Geotags.Common(request.ClientGeotag, c.Geotag),
+            _ => -taken.Max(t => Geotags.Common(t.Geotag, c.Geotag)),
         };
-
-    private static int Nearness(Candidate c, List<Candidate> taken) =>
-        taken.Count == 0 ? 0 : taken.Max(t => Geotags.Common(t.Geotag, c.Geotag));
 
     internal static Candidate Draw(List<Candidate> from, ulong lot)
     {

@@ -170,11 +170,26 @@ public static class ViewRules
     public static ImmutableArray<ReplicaPlace> RemotePlaces(ViewState s, IEnumerable<FsId> filesystems) =>
         Places(s, [.. filesystems.Where(fs => s.Filesystems.TryGetValue(fs, out var heard) && !heard.IsHere)]);
 
-    /// <summary>The same filesystems with those of this node first, so that no bytes take a detour.</summary>
-    internal static ImmutableArray<FsId> WithOwnFirst(ViewState s, ImmutableArray<FsId> filesystems) =>
-        filesystems.Length < 2
+    /// <summary>
+    /// The same filesystems with those nearest to the geotag first, and among them this node's, so that no bytes take a
+    /// detour.
+    /// </summary>
+    internal static ImmutableArray<FsId> WithNearestFirst(
+        ViewState s,
+        ImmutableArray<FsId> filesystems,
+        string geotag,
+        bool prefersOwn
+    ) =>
+        filesystems.Length < 2 || (geotag.Length == 0 && !prefersOwn)
             ? filesystems
-            : [.. filesystems.OrderByDescending(fs => s.Filesystems.GetValueOrDefault(fs)?.IsHere)];
+            :
+            [
+                .. filesystems.OrderByDescending(fs =>
+                    s.Filesystems.GetValueOrDefault(fs) is { } known
+                        ? (Geotags.Common(geotag, Seat.Of(known).Geotag), prefersOwn && known.IsHere)
+                        : default
+                ),
+            ];
 
     /// <summary>Filesystems that were lost so lately that they may come back, or are back and boot.</summary>
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>

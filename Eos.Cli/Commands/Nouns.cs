@@ -56,6 +56,7 @@ internal static class Nouns
         new("map", MapCommand.Build),
         new("s3", S3Command.Build),
         new("route", RouteCommand.Build),
+        new("site", SiteCommand.Build),
         new("debug", LogCommands.BuildDebug),
         new("rtlog", LogCommands.BuildRealTime),
         new("version", VersionCommand.Build),

@@ -64,7 +64,8 @@ internal sealed class Invitations(
 
         ImmutableArray<string> roles =
             !request.Roles.IsEmpty ? request.Roles
-            : await members.HasRoomAsync() ? [EosNode.Qdb, EosNode.Mgm, EosNode.Fst]
+            : await members.HasRoomAsync(Scheduling.Geotags.SiteOf(request.Geotag))
+                ? [EosNode.Qdb, EosNode.Mgm, EosNode.Fst]
             : [EosNode.Mgm, EosNode.Fst];
         await rows.ChangeAsync(Prefix + id, row =>
         {
@@ -81,6 +82,8 @@ internal sealed class Invitations(
         if (roles.Contains(EosNode.Qdb))
             await members.NominateAsync(request.Place);
         var shared = Shared.ToImmutableSortedDictionary(name => name, name => config.GetString(name));
+        if (config.GetString(NetworkPreset.Key) == NetworkPreset.Wan)
+            shared = shared.Add(NetworkPreset.Key, NetworkPreset.Wan);
         return key.Seal(
             new JoinGrant(await File.ReadAllTextAsync(keytab), shared, present.Remove(request.Place), roles)
             {

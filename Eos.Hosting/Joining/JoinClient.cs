@@ -20,17 +20,18 @@ internal static class JoinClient
     public static async Task<string> OwnAddressAsync(JoinToken token, CancellationToken cancel)
     {
         var url = UrlOf(token);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(Timeout);
         try
         {
-            await socket.ConnectAsync(url.IdnHost, url.Port, cancel).AsTask().WaitAsync(Timeout, cancel);
+            using var socket = await HostSockets.ConnectAsync(url.IdnHost, url.Port, limit.Token);
+            var address = ((IPEndPoint)socket.LocalEndPoint!).Address;
+            return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
         }
-        catch (Exception e) when (e is SocketException or TimeoutException)
+        catch (Exception e) when (e is SocketException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            throw Unreachable(token, e);
+            throw Unreachable(token, e is SocketException ? e : new TimeoutException());
         }
-        var address = ((IPEndPoint)socket.LocalEndPoint!).Address;
-        return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
     }
 
     /// <summary>Repeats for some seconds while the outcome is unknown.</summary>

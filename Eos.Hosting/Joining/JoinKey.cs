@@ -9,7 +9,10 @@ namespace Eos.Host;
 /// <param name="Place">`host:port` of its remoting.</param>
 /// <param name="Roles">Empty: those that the instance needs.</param>
 /// <param name="Attempt">The same in each request of one data folder.</param>
-internal sealed record JoinRequest(string Place, ImmutableArray<string> Roles, string Attempt);
+internal sealed record JoinRequest(string Place, ImmutableArray<string> Roles, string Attempt)
+{
+    public string Geotag { get; init; } = "";
+}
 
 /// <summary>What a node needs to be part of the instance.</summary>
 /// <param name="Keytab">The text of the key file.</param>

@@ -2,18 +2,24 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Kernel;
 using Eos.Raft;
+using Eos.Roster;
 using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host;
 
 /// <summary>Who belongs to the group and who is to, as any node can read it, and as its leader changes it.</summary>
 /// <param name="member">This node's member; nobody where it has none.</param>
-internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVoters)
+internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVoters, NodeRoster roster)
 {
-    private const string Members = Roster.RosterState.MembersRow,
+    private const string Members = RosterState.MembersRow,
         Candidates = "qdb/candidates/";
 
+    /// <summary>How often in a row this member must find the leader away before it takes the lead.</summary>
+    private const int LooksBeforeLead = 5;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    private int _looksWithLeaderAway;
 
     /// <summary>Voters and observers, as the leader has last written them down.</summary>
     public async Task<ImmutableArray<string>> ReadAsync() =>
@@ -26,8 +32,19 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     public Task<ImmutableSortedDictionary<string, string>> ReadCandidatesAsync() => rows.ReadAsync(Candidates);
 
     /// <summary>Whether one more member could get a vote.</summary>
-    public async Task<bool> HasRoomAsync() =>
-        (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).Count() < maxVoters;
+    public async Task<bool> HasRoomAsync(string site)
+    {
+        var all = (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).ToList();
+        var counts = all.Select(Sites.Of(roster.Last).SiteOf)
+            .Where(one => one.Length > 0)
+            .CountBy(one => one)
+            .ToDictionary();
+        return all.Count < maxVoters
+            || (
+                site.Length > 0
+                && counts.GetValueOrDefault(site) < Math.Min(maxVoters / 2, counts.Values.DefaultIfEmpty().Max() - 1)
+            );
+    }
 
     public Task NominateAsync(string place) =>
         rows.ChangeAsync(Candidates, all => all.ContainsKey(place) ? all : all.Add(place, VoterRules.New));
@@ -48,6 +65,26 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     /// <summary>Asks the leader to hand over to this node's member.</summary>
     public Task LeadAsync() => OrderAsync(new Coup());
 
+    /// <summary>Takes the lead from another site, if this is the first voter of the home site that is ready.</summary>
+    public async Task LeadAtHomeAsync()
+    {
+        var now = roster.Last;
+        var home = Sites.Of(now).HomeNodes;
+        var leader = now.Running.FirstOrDefault(info => info.Voters.Length > 0);
+        var ready = now
+            .Running.Where(info => info.MemberTrouble.Length == 0 && home.Contains(info.Place))
+            .Select(info => info.Place)
+            .Intersect(now.Voters)
+            .Except(now.Drains.Keys)
+            .Except(leader?.UnreachedVoters.Split(' ') ?? []);
+        var isDue = leader is not null && !home.Contains(leader.Place) && ready.FirstOrDefault() == roster.Self.Place;
+        _looksWithLeaderAway = isDue ? _looksWithLeaderAway + 1 : 0;
+        if (_looksWithLeaderAway < LooksBeforeLead)
+            return;
+        _looksWithLeaderAway = 0;
+        await LeadAsync();
+    }
+
     /// <summary>Where this node leads: the next step that makes voters of candidates.</summary>
     public async Task AdvanceAsync()
     {
@@ -64,15 +101,23 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         var candidates = await ReadCandidatesAsync();
         if (candidates.IsEmpty)
             return;
-        var upToDate = status.Replicas.Where(other => other.Standing == ReplicaStanding.UpToDate);
-        var next = VoterRules.Next(
-            status.Membership,
-            candidates,
-            upToDate.Select(r => r.Member).ToHashSet(),
-            maxVoters
-        );
-        if (next is var (change, other))
+        var upToDate = status
+            .Replicas.Where(other => other.Standing == ReplicaStanding.UpToDate)
+            .Select(other => other.Member)
+            .ToHashSet();
+        var siteOf = Sites.Of(roster.Last).SiteOf;
+        var ready = upToDate.Where(other => candidates.ContainsKey(other.Value));
+        if (VoterRules.Next(status.Membership, candidates, upToDate, maxVoters, siteOf) is var (change, other))
+        {
             await ChangeAsync(change, other);
+        }
+        else if (VoterRules.FindSwap(status.Membership, ready, status.Identity.Self, siteOf) is var (candidate, voter))
+        {
+            await ChangeAsync(RaftProtocol.Change.Promote, candidate);
+            await ChangeAsync(RaftProtocol.Change.Demote, voter);
+            await NominateAsync(voter.Value);
+        }
+
         var members = (await DescribeAsync())!.Membership;
         await rows.ChangeAsync(Candidates, all => VoterRules.Settle(members, all));
     }

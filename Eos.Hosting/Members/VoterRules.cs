@@ -20,7 +20,8 @@ internal static class VoterRules
         Membership members,
         IReadOnlyDictionary<string, string> candidates,
         IReadOnlySet<MemberId> upToDate,
-        int maxVoters
+        int maxVoters,
+        Func<string, string>? siteOf = null
     )
     {
         foreach (var (place, state) in candidates)
@@ -32,8 +33,31 @@ internal static class VoterRules
         );
         var possible = Math.Min(maxVoters, members.Voters.Count + ready.Count());
         var odd = possible - (possible + 1) % 2;
-        return members.Voters.Count < odd ? (Change.Promote, ready.First()) : null;
+        return members.Voters.Count < odd
+            ? (Change.Promote, ready.MinBy(member => CountAt(members, siteOf?.Invoke(member.Value), siteOf)))
+            : null;
     }
+
+    /// <summary>A candidate and the voter whose place it takes, if its site has at least two voters fewer.</summary>
+    public static (MemberId Candidate, MemberId Voter)? FindSwap(
+        Membership members,
+        IEnumerable<MemberId> ready,
+        MemberId leader,
+        Func<string, string> siteOf
+    ) =>
+        (
+            from candidate in ready.Intersect(members.Observers)
+            from voter in members.Voters
+            let difference = CountAt(members, siteOf(voter.Value), siteOf)
+                - CountAt(members, siteOf(candidate.Value), siteOf)
+            where
+                voter != leader
+                && siteOf(candidate.Value).Length > 0
+                && siteOf(voter.Value).Length > 0
+                && difference > 1
+            orderby difference descending
+            select ((MemberId, MemberId)?)(candidate, voter)
+        ).FirstOrDefault();
 
     /// <summary>What is left of the candidates: who votes or was removed is none any more (null).</summary>
     public static ImmutableSortedDictionary<string, string?> Settle(
@@ -47,4 +71,7 @@ internal static class VoterRules
                 : candidate.Value == New && !members.Knows(new MemberId(candidate.Key)) ? New
                 : null
         );
+
+    private static int CountAt(Membership members, string? site, Func<string, string>? siteOf) =>
+        members.Voters.Count(voter => siteOf?.Invoke(voter.Value) == site);
 }

@@ -56,7 +56,7 @@ internal sealed class NodeAdmin
         _settings = MachineSettings.From(new Settings(config, "eos"));
         _names = new NodeNames(parts.Roster);
         _rows = new GroupRows(KvGroup.Get(parts.System).Client);
-        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters);
+        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters, parts.Roster);
         _memberOrders = new MemberOrders(_names, _members);
         Invitations = new Invitations(parts.HttpPlace, _rows, _members, config, parts.Folder.Keytab, clock)
         {
@@ -86,6 +86,8 @@ internal sealed class NodeAdmin
     public void Start()
     {
         _ = RepeatAsync(_members.AdvanceAsync);
+        if (_parts.Member is not null)
+            _ = RepeatAsync(_members.LeadAtHomeAsync);
         if (_parts.Member is null || NodeRecord.Read(_parts.Folder.Path).HasJoined)
             _ = RepeatAsync(FollowMembersAsync);
         if (_backups is null)
@@ -150,7 +152,7 @@ internal sealed class NodeAdmin
             ("fs", "add") when _parts.Disks is { } disks && await _names.IsSelfAsync(order.Argument(0)) =>
                 await AddAsync(disks, DiskPaths.Normalize(order.Argument(1))),
             ("node", "token") when order.IsFirst => TakesJoins
-                ? await TokenAsync([])
+                ? await TokenAsync([], order.Option("host"))
                 : throw new EosException(Errno.NotSupported, "a token needs a node with an HTTP port"),
             ("node", "replace") when order.IsFirst => await ReplaceAsync(order.Argument(0)),
             ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
@@ -174,9 +176,13 @@ internal sealed class NodeAdmin
         );
     }
 
-    private async Task<Answer> TokenAsync(IEnumerable<string> before)
+    private async Task<Answer> TokenAsync(IEnumerable<string> before, string host = "")
     {
-        var token = $"{await InviteAsync()}";
+        if (host.Length > 0 && Uri.CheckHostName(host) != UriHostNameType.Dns)
+            throw new EosException(Errno.Invalid, $"'{host}' is no DNS name");
+        var invitation = await InviteAsync();
+        var port = invitation.Place[invitation.Place.LastIndexOf(':')..];
+        var token = $"{(host.Length == 0 ? invitation : invitation with { Place = host + port })}";
         var record = AdminRecord.Empty.Add("token", token).Add("life", (ulong)_settings.TokenLife.TotalSeconds);
         return new Answer(Self.Place, [record], [.. before, token]);
     }

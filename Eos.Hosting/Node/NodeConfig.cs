@@ -29,7 +29,8 @@ public static class NodeConfig
         var own = given
             .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
             .SafeWithFallback(Listening(given))
-            .SafeWithFallback(Derived(options, folder));
+            .SafeWithFallback(Derived(options, folder))
+            .SafeWithFallback(NetworkPreset.For(given));
         var all = own.SafeWithFallback(NodeKeytab.OpenOrCreate(folder, own))
             .SafeWithFallback(EosNode.GroupConfiguration);
         return Levels(all).WithFallback(all);

@@ -32,6 +32,7 @@ internal static class NodeMembership
         var info = new NodeInfo(node, name, NodeVersion.Server, Levels.OfThisBuild)
         {
             DataPlace = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
+            Geotag = settings.Geotag,
             ConsoleUrl = ConsoleUrlOf(system, settings.Host, endpoints),
             Authority = endpoints.Certificate?.Authority?.Fingerprint ?? "",
             RootAddresses = RootAddressesOf(system, settings.Host, endpoints.RootPort),

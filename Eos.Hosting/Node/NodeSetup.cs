@@ -213,7 +213,14 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             TimeSpan.Zero
         );
         var roles = options.HasRoles ? [.. options.Roles] : record.Roles;
-        var grant = await JoinClient.AskAsync(token, new JoinRequest($"{host}:{port}", roles, record.Attempt), cancel);
+        var grant = await JoinClient.AskAsync(
+            token,
+            new JoinRequest($"{host}:{port}", roles, record.Attempt)
+            {
+                Geotag = known.GetString("eos.node.geotag", ""),
+            },
+            cancel
+        );
         foreach (var key in Identity.Where(key => _given.HasPath(key) && grant.Settings.ContainsKey(key)))
             if (_given.GetString(key) != grant.Settings[key])
                 throw new ConfigurationException(

@@ -30,7 +30,7 @@ internal static class MemberHealthRules
     /// <summary>How many more nodes may fail while the voters keep a majority, and a gateway runs.</summary>
     public static int NodeTolerance(RosterState roster)
     {
-        var voters = Voters(roster).Count;
+        var voters = roster.Voters.Count;
         var spare = voters - UnreliableVoters(roster).Count() - ((voters / 2) + 1);
         return Math.Max(0, Math.Min(spare, roster.Gateways.Length - 1));
     }
@@ -39,7 +39,7 @@ internal static class MemberHealthRules
     public static IEnumerable<string> UnreliableVoters(RosterState roster)
     {
         var troubled = roster.Running.Where(info => info.MemberTrouble.Length > 0).Select(info => info.Place);
-        return OfflineVoters(roster).Union(Voters(roster).Intersect(troubled));
+        return OfflineVoters(roster).Union(roster.Voters.Intersect(troubled));
     }
 
     public static string NameOf(RosterState roster, string place) =>
@@ -49,19 +49,12 @@ internal static class MemberHealthRules
     private static string UniqueName(RosterState roster, NodeInfo info) =>
         roster.NodeInfos.Count(other => other.Name == info.Name) > 1 ? info.Place : info.Name;
 
-    /// <summary>A leader of an earlier release does not name them; then all members count as voters.</summary>
-    private static List<string> Voters(RosterState roster)
-    {
-        var named = roster.Members.Intersect(roster.Running.SelectMany(info => Split(info.Voters))).ToList();
-        return named.Count > 0 ? named : [.. roster.Members];
-    }
-
     private static IEnumerable<string> OfflineVoters(RosterState roster)
     {
         var reached = roster
             .Running.Select(info => info.Place)
             .Except(roster.Running.SelectMany(info => Split(info.UnreachedVoters)));
-        return Voters(roster).Except(reached);
+        return roster.Voters.Except(reached);
     }
 
     private static string[] Split(string places) => places.Split(' ', StringSplitOptions.RemoveEmptyEntries);

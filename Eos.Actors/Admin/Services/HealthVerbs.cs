@@ -35,7 +35,11 @@ internal static class HealthVerbs
             var groups =
                 asked.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
             if (section is "" or "all")
-                return new Report(Op, [.. report.Records, .. groups], [.. report.Lines, report.ToleranceLine]);
+                return new Report(
+                    Op,
+                    [.. report.Records, .. groups],
+                    [.. report.Lines, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
+                );
 
             report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
             return new Report(Op, [.. report.Records, .. groups], [.. report.Lines]);

@@ -46,23 +46,11 @@ internal static class PinnedTls
     }
 
     /// <summary>Opens a TCP connection.</summary>
-    public static async ValueTask<Stream> DialAsync(DnsEndPoint endpoint, CancellationToken cancel)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(endpoint, cancel).ConfigureAwait(false);
-
-            // .NET asks for this next, and lets a SocketException escape if the server has reset the connection by then
-            _ = socket.RemoteEndPoint;
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    public static async ValueTask<Stream> DialAsync(DnsEndPoint endpoint, CancellationToken cancel) =>
+        new NetworkStream(
+            await HostSockets.ConnectAsync(endpoint.Host, endpoint.Port, cancel).ConfigureAwait(false),
+            ownsSocket: true
+        );
 
     private static async Task<SslStream> AuthenticateAsync(Stream plain, KeyPins keys, CancellationToken cancel)
     {

@@ -185,7 +185,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             .Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter)
             .Where(h => !excluded.Contains(h.Fs) && !Lost.Contains(h.Fs))
             .ToList();
-        var ordered = holders is [var only] ? [only.Fs] : Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
+        var ordered = holders is [var only] ? [only.Fs] : Access.Order(holders, Geotag, Facts.Turn);
         return HasNoBytes(file) ? [.. ordered.Take(1)] : ordered;
     }
 

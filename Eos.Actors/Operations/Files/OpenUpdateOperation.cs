@@ -264,7 +264,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     {
         var locations = file.Content.Locations;
         var holders = ViewRules.Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter);
-        var order = Access.Order(holders, Facts.Settings.Geotag, Facts.Turn);
+        var order = Access.Order(holders, Geotag, Facts.Turn);
         await HasLostAsync(order);
         var serving = (request.Opening == Opening.Transfer ? order : locations.Intersect(order)).Except(Lost);
         return ViewRules.Places(Facts.View(), [.. serving.OrderBy(fs => fs != Held?.Head)]);

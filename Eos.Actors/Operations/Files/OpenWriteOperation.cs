@@ -300,13 +300,14 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Excluded = [.. options.Excluded],
             Group = choice.Group,
             Policy = choice.Placement,
+            ClientGeotag = Who.Geotag,
         };
         if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
             return (choice, near, null);
         if (request.Opening == Opening.Join)
             return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
-        return (choice, isSmall ? ViewRules.WithOwnFirst(Facts.View(), chosen) : chosen, full);
+        return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: isSmall), full);
     }
 
     /// <summary>All replicas among the filesystems that the client has named; else none.</summary>

@@ -48,7 +48,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
     protected ImmutableArray<FsId> Serving(FileRecord file) =>
         Access.Order(
             ViewRules.Holders(Facts.View(), file.Content.Locations, Facts.Now, Facts.Settings.OfflineAfter),
-            Facts.Settings.Geotag,
+            Geotag,
             Facts.Turn
         );
 

@@ -44,7 +44,20 @@ internal static class NodeCommand
             RosterCommands.Drain(session),
             RosterCommands.Resume(session),
             RosterCommands.Forget(session),
-            Reports.Verb(session, "node", "token", "Print a join token for one new node."),
+            Reports.Verb(
+                session,
+                "node",
+                "token",
+                "Print a join token for one new node.",
+                flags:
+                [
+                    new Option<string>("--host")
+                    {
+                        Description = "Join through any node that has this DNS name.",
+                        HelpName = "name",
+                    },
+                ]
+            ),
             Reports.Verb(
                 session,
                 "node",

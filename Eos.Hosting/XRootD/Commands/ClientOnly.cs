@@ -61,6 +61,8 @@ internal static class ClientOnly
                 "console logout",
                 "io history",
                 "top",
+                "site home",
+                "site ls",
                 "fs replace",
                 "fs retire",
                 "node replace",

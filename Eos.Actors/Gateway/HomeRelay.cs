@@ -1,0 +1,102 @@
+using Akka.Actor;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Roster;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Gateway;
+
+/// <summary>
+/// Passes the namespace requests of a node at another site to a gateway of the home site, and their replies back. A
+/// request then crosses the long link once, however many directories it asks. Clients repeat what is lost.
+/// </summary>
+internal sealed class HomeRelay : ReceiveActor, IWithTimers
+{
+    public const string Name = "home-relay";
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<OpId, (IActorRef Client, ActorSelection Gateway, Instant SeenAt)> _running = [];
+    private readonly Dictionary<string, ActorSelection> _gateways = [];
+
+    public HomeRelay(GatewayParts parts)
+    {
+        var maxRunning = parts.Settings.MaxRequests + parts.Settings.MaxWaiting;
+        Receive<IRequest>(request =>
+        {
+            var op = request.Head.Op;
+            if (
+                FindGateway(parts.Roster) is not { } place
+                || (_running.Count >= maxRunning && !_running.ContainsKey(op))
+            )
+                return;
+            _running[op] = (Sender, GatewayAt(place), parts.SteadyClock.Now);
+            _running[op].Gateway.Tell(request, Self);
+        });
+        Receive<Acknowledge>(acknowledge =>
+            _running.GetValueOrDefault(acknowledge.Op).Gateway?.Tell(acknowledge, Self)
+        );
+        Receive<Abandon>(abandon =>
+        {
+            if (_running.Remove(abandon.Op, out var ended))
+                ended.Gateway.Tell(abandon, Self);
+        });
+        Receive<IReply>(reply =>
+        {
+            if (!_running.Remove(reply.Op, out var running))
+                return;
+            running.Client.Tell(reply, Context.Parent);
+            if (reply is not IFinal)
+                _running[reply.Op] = running with { SeenAt = parts.SteadyClock.Now };
+        });
+        Receive<Sweep>(_ =>
+        {
+            foreach (var (op, _) in _running.Where(one => parts.SteadyClock.Now - one.Value.SeenAt > IdleTimeout))
+                _running.Remove(op);
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(GatewayParts parts) => Akka.Actor.Props.Create(() => new HomeRelay(parts));
+
+    /// <summary>Whether a request goes to the home site. Leases of mounts and commands about nodes stay here.</summary>
+    public static bool Takes(IRequest request, IActorRef client, NodeRoster? roster) =>
+        request
+            is not (
+                IInstanceRequest
+                or IMasterRequest
+                or Administer
+                or LeaseProtocol.Renew
+                or LeaseProtocol.AwaitRecall
+            )
+        && FindGateway(roster) is not null
+        && client.Path.Name != Name;
+
+    /// <summary>The geotag of the node whose relay has sent a request. Null: a client has.</summary>
+    public static string? GeotagOf(IActorRef client, NodeRoster? roster) =>
+        client.Path is { Name: Name, Address: var node }
+            ? roster?.Last.NodeInfos.FirstOrDefault(info => info.Place == $"{node.Host}:{node.Port}")?.Geotag
+            : null;
+
+    protected override void PreStart() => Timers.StartPeriodicTimer("sweep", new Sweep(), IdleTimeout);
+
+    /// <summary>A node keeps to one gateway, whose path cache so knows the changes of the node's clients.</summary>
+    private static string? FindGateway(NodeRoster? roster)
+    {
+        if (roster is not { Self.Geotag.Length: > 0, Format: >= Levels.OfSites })
+            return null;
+        var sites = Sites.Of(roster.Last);
+        return sites.HomeGateways is [_, ..] home && roster.Self.Site != sites.Home
+            ? home[roster.Self.Place.Sum(letter => letter) % home.Length]
+            : null;
+    }
+
+    private ActorSelection GatewayAt(string place) =>
+        _gateways.GetValueOrDefault(place)
+        ?? (
+            _gateways[place] = Context.ActorSelection($"akka.tcp://{Context.System.Name}@{place}{GatewayProtocol.Path}")
+        );
+
+    private sealed record Sweep;
+}

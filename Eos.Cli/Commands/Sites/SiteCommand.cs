@@ -1,0 +1,20 @@
+using System.CommandLine;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`site ls|home`: one instance at several sites.</summary>
+internal static class SiteCommand
+{
+    public static Command Build(Session session) =>
+        new("site", "Manage the sites of the instance, which are the first parts of its nodes' geotags.")
+        {
+            Reports.Verb(session, "site", "ls", "List the sites with their nodes and voters."),
+            Reports.Verb(
+                session,
+                "site",
+                "home",
+                "Choose the site of the Raft leader, the master and the directories.",
+                [new Argument<string>("site") { Description = "A site, auto for the one with most voters, or none." }]
+            ),
+        };
+}
