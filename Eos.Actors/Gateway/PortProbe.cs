@@ -29,10 +29,17 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
     /// <summary>The keys that data ports with TLS show; null: this node has none.</summary>
     internal KeyRing? Ring { get; init; }
 
-    /// <summary>Those of the places whose port refuses connections, or breaks them.</summary>
+    /// <summary>
+    /// Those of the places whose port refuses connections, or breaks them. Nobody waits for a port behind a long link
+    /// that has answered last time.
+    /// </summary>
     public async Task<ImmutableArray<FsId>> RefusingAsync(ImmutableArray<ReplicaPlace> places)
     {
-        var probes = places.Select(place => ProbeOf(place.Host, place.Port).Refuses);
+        var probes = places
+            .Select(place => ProbeOf(place.Host, place.Port))
+            .Select(probe =>
+                probe.Port is { RoundTrips.AreLong: true, HasRefused: false } ? Task.FromResult(false) : probe.Refuses
+            );
         var refuses = await Task.WhenAll(probes).ConfigureAwait(false);
         return [.. places.Where((_, i) => refuses[i]).Select(place => place.Fs)];
     }
@@ -71,7 +78,7 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         {
             if (_latest.TryGetValue((host, port), out var latest) && !latest.HasBegun)
                 return latest;
-            var next = new Probe();
+            var next = new Probe(latest?.Port ?? new PortState());
             next.Refuses = AskAsync(next, latest?.Refuses ?? Task.CompletedTask, HttpUrl.Build(host, port, "/health"));
             return _latest[(host, port)] = next;
         }
@@ -85,13 +92,16 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Head, url);
-            using var answer = await _http.SendAsync(request).ConfigureAwait(false);
-            return false;
+            using var answer = await probe
+                .Port.RoundTrips.MeasureAsync(() => _http.SendAsync(request))
+                .ConfigureAwait(false);
+            return probe.Port.HasRefused = false;
         }
         catch (HttpRequestException broken)
         {
             var error = (broken.GetBaseException() as SocketException)?.SocketErrorCode;
-            return broken.HttpRequestError == HttpRequestError.ResponseEnded
+            return probe.Port.HasRefused =
+                broken.HttpRequestError == HttpRequestError.ResponseEnded
                 || error is SocketError.ConnectionRefused or SocketError.ConnectionReset;
         }
         catch (OperationCanceledException)
@@ -100,10 +110,19 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         }
     }
 
+    private sealed class PortState
+    {
+        public RoundTrips RoundTrips { get; } = new();
+
+        public bool HasRefused { get; set; }
+    }
+
     /// <summary>One question to a port.</summary>
-    private sealed class Probe
+    private sealed class Probe(PortState port)
     {
         private volatile bool _hasBegun;
+
+        public PortState Port => port;
 
         public bool HasBegun
         {

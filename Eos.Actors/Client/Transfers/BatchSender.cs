@@ -7,19 +7,25 @@ namespace Eos.Client;
 
 /// <summary>
 /// Sends entries to one filesystem of another node. One batch is under way, and takes all that have come meanwhile.
+/// Over a long link several are, so that no upload waits for two round trips.
 /// </summary>
 /// <param name="send">Sends a batch to the place of its first entry. Fails by <see cref="PeerFault"/>.</param>
 internal sealed class BatchSender(
     Func<ChainGrant, ImmutableArray<ReplicaBatch.Entry>, Task<ImmutableArray<ReplicaBatch.Outcome>>> send
 )
 {
+    private const int MaxBatchesOverLongLink = 16;
+
     /// <summary>So long a "keep", or the bytes of a service, wait for others to travel with. No user waits.</summary>
     private static readonly TimeSpan Company = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
     private readonly Queue<Waiting> _waiting = [];
-    private bool _isSending;
+    private readonly RoundTrips _roundTrips = new();
+    private int _sending;
     private bool _isPlanned;
+
+    private bool IsFull => _sending >= (_roundTrips.AreLong ? MaxBatchesOverLongLink : 1);
 
     public async Task<PeerReplica> SendAsync(ChainGrant to, ReplicaBatch.Entry entry, CancellationToken cancel)
     {
@@ -29,9 +35,9 @@ internal sealed class BatchSender(
         lock (_lock)
         {
             _waiting.Enqueue(waiting);
-            sends = !_isSending && waiting.IsUrgent;
+            sends = !IsFull && waiting.IsUrgent;
             plans = !_isPlanned && !waiting.IsUrgent;
-            _isSending |= sends;
+            _sending += sends ? 1 : 0;
             _isPlanned |= plans;
         }
         if (sends)
@@ -50,12 +56,12 @@ internal sealed class BatchSender(
             await Task.Delay(Company);
             lock (_lock)
             {
-                if (_isSending && _waiting.Count > 0)
+                if (IsFull && _waiting.Count > 0)
                     continue;
                 _isPlanned = false;
                 if (_waiting.Count == 0)
                     return;
-                _isSending = true;
+                _sending++;
             }
             await DrainAsync();
             return;
@@ -68,7 +74,9 @@ internal sealed class BatchSender(
         {
             try
             {
-                var outcomes = await send(batch[0].To, [.. batch.Select(waiting => waiting.Entry)]);
+                var outcomes = await _roundTrips.MeasureAsync(() =>
+                    send(batch[0].To, [.. batch.Select(waiting => waiting.Entry)])
+                );
                 foreach (var (waiting, outcome) in batch.Zip(outcomes))
                     waiting.Done.SetResult(outcome with { Text = $"filesystem {waiting.To.Place.Fs}: {outcome.Text}" });
             }
@@ -98,8 +106,8 @@ internal sealed class BatchSender(
                 batch.Add(next);
                 bytes += next.Entry.Capability.Length + next.Entry.Bytes.Length;
             }
-            _isSending = batch.Count > 0;
-            if (!_isSending && _waiting.Count > 0 && !_isPlanned)
+            _sending -= batch.Count == 0 ? 1 : 0;
+            if (batch.Count == 0 && _waiting.Count > 0 && !_isPlanned)
             {
                 _isPlanned = true;
                 _ = DrainLaterAsync();
