@@ -31,6 +31,7 @@ public static class Manifests
         .. OwnershipWire.Manifests,
         .. EntryWire.Manifests,
         .. PosixProtocol.Manifests,
+        .. TreeProtocol.Manifests,
         .. OpenStateProtocol.Manifests,
         .. HardLinkProtocol.Manifests,
         .. GhostWire.Manifests,

@@ -36,6 +36,8 @@ public static class AdminTable
         KeyVerbs.All,
         UpgradeVerbs.All,
         SiteVerbs.All,
+        TreeVerbs.All,
+        MirrorVerbs.All,
         FsVerbs.All,
         DiskVerbs.All,
         NodeAdminVerbs.All,

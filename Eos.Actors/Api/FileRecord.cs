@@ -91,6 +91,9 @@ public sealed record FileRecord(
     /// <inheritdoc cref="Api.Holes"/>
     internal string Holes { get; init; } = "";
 
+    /// <inheritdoc cref="MirrorKeys"/>
+    internal string Mirrored { get; init; } = "";
+
     /// <summary>Null: no mount has it open.</summary>
     internal OpenState? Opened { get; init; }
 
@@ -143,6 +146,12 @@ public sealed record DirectoryRecord(
 
     /// <summary>The time of access that a mount has given it; the epoch: none.</summary>
     internal Instant Accessed { get; init; }
+
+    /// <summary>The top of the tree whose feed gets its changes; 0: it lies in none.</summary>
+    internal DirectoryId Tree { get; init; }
+
+    /// <inheritdoc cref="MirrorKeys"/>
+    internal string Mirrored { get; init; } = "";
 
     /// <summary>About what its attributes take in memory.</summary>
     public long Bytes => Attributes.Sum(a => 100L + (2 * (a.Key.Length + a.Value.Length)));

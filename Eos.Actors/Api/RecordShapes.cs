@@ -71,6 +71,7 @@ public static class RecordShapes
             w.UInt(40, v.SetIds);
             w.Text(41, v.Appends);
             w.Text(43, v.Holes);
+            w.Text(44, v.Mirrored);
             w.Part(42, OpenState.Codec, v.Opened);
         },
         r => new FileRecord(
@@ -91,6 +92,7 @@ public static class RecordShapes
             SetIds = r.UInt32(40),
             Appends = r.Text(41),
             Holes = r.Text(43),
+            Mirrored = r.Text(44),
             Opened = r.OptionalPart(42, OpenState.Codec),
         }
     );
@@ -108,6 +110,8 @@ public static class RecordShapes
             w.Flag(8, v.IsQuotaNode);
             w.UInt(40, v.SetIds);
             w.At(41, v.Accessed);
+            w.UInt(42, v.Tree.Value);
+            w.Text(43, v.Mirrored);
         },
         r => new DirectoryRecord(
             new DirectoryId(r.UInt(1)),
@@ -121,6 +125,8 @@ public static class RecordShapes
             IsQuotaNode = r.Flag(8),
             SetIds = r.UInt32(40),
             Accessed = r.At(41),
+            Tree = new DirectoryId(r.UInt(42)),
+            Mirrored = r.Text(43),
         }
     );
 

@@ -140,6 +140,7 @@ public sealed partial class DirectoryActor
     {
         var state = _state;
         var (reports, decided) = Decide(state, message);
+        decided = TreeRules.Guard(state, message, decided, _parts.View, Facts);
         var decision = TotalsRules.WithDueMark(state, decided, _parts.Clock.Now);
         var stored = new List<object>(decision.Events.Length);
         foreach (var e in decision.Events)
@@ -148,6 +149,11 @@ public sealed partial class DirectoryActor
             state = before.Apply(e);
             stored.Add(_parts.KeepsRows ? WithRows(before, e, state) : e);
         }
+        if (
+            stored is [.., Indexed last]
+            && TreeRules.RowsFor(_state, message, decision, state, _parts.Clock.Now) is [_, ..] feed
+        )
+            stored[^1] = last with { Rows = last.Rows.AddRange(feed) };
         return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _parts.Clock.Now), reports, stored, state)
         {
             IsRest = message is Rest or Condense,

@@ -44,6 +44,19 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             ? BucketRules.Of(bucket, Facts.Now)
             : null;
 
+    /// <summary>
+    /// EXDEV if an entry would cross the border of a tree. Uploads and versions lie in none, and may come.
+    /// </summary>
+    private protected Refusal? CheckTreeBorder(EosPath from, DirectoryRecord source, DirectoryRecord target) =>
+        source.Tree != target.Tree
+        && (from.Role.HasKey() || from.Role == EntryRole.HardLinkTarget)
+        && !from.Parent.Role.IsUnfinished()
+        && new[] { source.Tree, target.Tree }.Any(tree =>
+            Facts.View().Configuration.Trees.GetValueOrDefault(tree) is { IsClosed: true }
+        )
+            ? new Refusal(Errno.CrossDevice, $"{from}: would cross the border of a tree: copy it instead")
+            : null;
+
     /// <summary>An earlier version of a key also needs the permission to read the current one.</summary>
     private protected async Task<Refusal?> CheckReadAsync(DirectoryProtocol.Found found)
     {

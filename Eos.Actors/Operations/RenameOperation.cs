@@ -62,6 +62,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 LimitOf(moved, target.Path)
                 ?? Limits.Move(source, target.Path, isDirectory: moved is ChildEntry)
                 ?? ReservedNames.CheckRename(source, target.Path, moved)
+                ?? (
+                    target.Path.Parent.Role.IsUnfinished()
+                        ? null
+                        : CheckTreeBorder(source, found.Self, target.Directory)
+                )
             ) is
             { } limit
         )
@@ -78,10 +83,16 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(foreign, from);
         if (moved is ChildEntry && await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
             return Refuse(locked);
+        // The directory that has the new name is removed first, so the move must not be refused afterward.
+        if (moved is ChildEntry && (request.IsTrial || target.There is ChildEntry))
+        {
+            if ((await KnowAsync(source)).Value is { Record.IsQuotaNode: true })
+                return Refuse(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed");
+            if (!request.IsTrial && target.Path.Parent.Names.AsSpan().StartsWith(source.Names.AsSpan()))
+                return Refuse(Errno.Invalid, $"{from}: can't be moved into itself");
+        }
         if (request.IsTrial)
-            return moved is ChildEntry && (await KnowAsync(source)).Value is { Record.IsQuotaNode: true }
-                ? Refuse(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed")
-                : new Done(Op);
+            return new Done(Op);
 
         var order = new MoveOrder(
             from,

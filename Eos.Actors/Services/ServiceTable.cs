@@ -165,6 +165,7 @@ public static class ServiceTable
         var wake = WakeSettings.From(parts.Section("eos.namespace"));
         return
         [
+            new(TreeService.Name, token => TreeService.Props(parts, rows, token)),
             new(IndexWaker.Reports, _ => IndexWaker.OfReports(rows, () => parts.Directories, wake)),
             new(IndexWaker.Deletions, _ => IndexWaker.OfDeletions(rows, () => parts.Directories, wake)),
         ];

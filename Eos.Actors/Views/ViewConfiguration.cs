@@ -66,6 +66,9 @@ public sealed record ViewConfiguration(
     /// <summary>The nodes that are about to restart, as their filesystems name them.</summary>
     internal ImmutableHashSet<string> Drained { get; init; } = [];
 
+    internal ImmutableDictionary<DirectoryId, TreeSettings> Trees { get; init; } =
+        ImmutableDictionary<DirectoryId, TreeSettings>.Empty;
+
     public static ViewConfiguration Parse(InstanceState instance)
     {
         var things = instance
@@ -95,6 +98,9 @@ public sealed record ViewConfiguration(
         )
         {
             Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataPlace)],
+            Trees = instance
+                .Section(TreeSettings.Section)
+                .ToImmutableDictionary(tree => TreeSettings.IdOf(tree.Key), tree => TreeSettings.Parse(tree.Value)),
         };
     }
 

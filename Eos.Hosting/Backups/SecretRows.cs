@@ -3,6 +3,7 @@ using Eos.Admin;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Instance;
+using Eos.Operations;
 using Eos.Roster;
 
 namespace Eos.Host;
@@ -35,7 +36,10 @@ internal static class SecretRows
     private static bool IsSecret((string Section, string Key) setting) =>
         setting.Section switch
         {
-            PasswordRow.Section or ConsoleSession.Section => true,
+            PasswordRow.Section
+            or ConsoleSession.Section
+            or MirrorSettings.TokenSection
+            or NotificationSettings.WebhookSection => true,
             VidBook.Section => setting.Key.Contains("\"key:", StringComparison.Ordinal),
             _ => setting.Key.EndsWith("s3credentials", StringComparison.Ordinal),
         };

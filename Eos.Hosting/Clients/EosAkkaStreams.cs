@@ -4,6 +4,7 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Streams.Supervision;
 using Akka.Util;
+using Eos.Api;
 using Eos.Client;
 using static Eos.Gateway.GatewayProtocol;
 using Done = Akka.Done;
@@ -60,6 +61,18 @@ public static class EosAkkaStreams
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(path);
         return Sink.FromGraph(new UploadSink(() => client.CreateAsync(path, options)));
+    }
+
+    /// <summary>Returns a source of the changes below a directory of a tree. It never completes.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="path">The top of a tree, or a directory in it.</param>
+    /// <param name="since">A cursor, <c>oldest</c>, or an empty string for the changes from now on.</param>
+    public static Source<TreeChange, NotUsed> ChangeSource(this EosClient client, string path, string since = "")
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        ArgumentNullException.ThrowIfNull(path);
+        ArgumentNullException.ThrowIfNull(since);
+        return Source.From(() => client.FollowChangesAsync(path, since));
     }
 
     private static async Task<Option<ByteString>> ReadChunkAsync(Stream file)

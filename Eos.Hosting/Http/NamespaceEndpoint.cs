@@ -79,6 +79,7 @@ internal sealed class NamespaceEndpoint(
             "POST" when MacaroonRequests.IsOne(call.Request) => MacaroonRequests.AnswerAsync(call),
             "PUT" or "POST" => contents.PutAsync(call),
             "PATCH" => contents.PatchAsync(call),
+            "GET" when ChangePages.IsOne(call.Request) => ChangePages.AnswerAsync(call),
             "GET" => GetAsync(call),
             "HEAD" => HeadAsync(call),
             "DELETE" => DeleteAsync(call),

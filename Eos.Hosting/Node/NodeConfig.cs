@@ -30,7 +30,9 @@ public static class NodeConfig
             .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
             .SafeWithFallback(Listening(given))
             .SafeWithFallback(Derived(options, folder))
-            .SafeWithFallback(NetworkPreset.For(given));
+            .SafeWithFallback(
+                NetworkPreset.For(new Settings(given.SafeWithFallback(Settings.Reference), "eos.node").Text("network"))
+            );
         var all = own.SafeWithFallback(NodeKeytab.OpenOrCreate(folder, own))
             .SafeWithFallback(EosNode.GroupConfiguration);
         return Levels(all).WithFallback(all);

@@ -77,6 +77,8 @@ internal static class SettingsCheck
             ("eos.views", ViewSettings.From),
             ("eos.services", ServiceSettings.From),
             ("eos.upkeep", UpkeepSettings.From),
+            ("eos.feed", FeedSettings.From),
+            ("eos.node", _ => NetworkPreset.For(other("eos.node").Text("network"))),
             ("eos.routes", RouteSettings.From),
             ("eos.log", LogSettings.From),
             ("eos.io", TrafficSettings.From),

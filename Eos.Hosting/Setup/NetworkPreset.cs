@@ -10,8 +10,8 @@ internal static class NetworkPreset
         Wan = "wan";
 
     /// <exception cref="ConfigurationException">There is no such preset.</exception>
-    public static Config For(Config given) =>
-        given.GetString(Key, "lan") switch
+    public static Config For(string network) =>
+        network switch
         {
             "lan" => Config.Empty,
             Wan => Settings.Embedded("wan.conf"),

@@ -13,8 +13,10 @@ internal static class Guide
     public const string Grow = Folder + "grow.md";
     public const string ImportData = Folder + "import-data.md";
     public const string Install = Folder + "install.md";
+    public const string Mirror = Folder + "mirror.md";
     public const string Runbook = Folder + "runbook.md";
     public const string SetQuotas = Folder + "set-quotas.md";
+    public const string Sites = Folder + "sites.md";
     public const string ShareData = Folder + "share-data.md";
     public const string UndoADeletion = Folder + "undo-a-deletion.md";
     public const string Upgrade = Folder + "upgrade.md";

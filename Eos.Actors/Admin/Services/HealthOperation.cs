@@ -37,6 +37,8 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             Stored = stored,
             Roster = Facts.Roster(),
             Backups = [.. BackupNote.Read(rows.Values)],
+            Mirrors = [.. await ReadMirrorsAsync()],
+            OfNotifications = [.. await CheckNotificationsAsync()],
         };
         report = WithProblems(
             statuses is null
@@ -64,6 +66,37 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         return report with { Counts = counts, IsCounting = !isComplete };
     }
 
+    private async Task<List<MirrorView>> ReadMirrorsAsync()
+    {
+        var (instance, mirrors) = (Facts.Instance(), new List<MirrorView>());
+        foreach (
+            var id in Facts
+                .View()
+                .Configuration.Trees.Keys.Where(id => MirrorView.Of(instance, id, "", null, Facts.Now) is not null)
+                .Order()
+        )
+        {
+            var status = await TreeRows.ReadAsync<MirrorStatus>(Context, id, TreeRows.Mirror);
+            mirrors.Add(MirrorView.Of(instance, id, $"{await AscendAsync(id, [])}", status, Facts.Now)!);
+        }
+
+        return mirrors;
+    }
+
+    private async Task<List<HealthProblem>> CheckNotificationsAsync()
+    {
+        var problems = new List<HealthProblem>();
+        foreach (var (key, bucket) in Facts.Instance().Section(NotificationSettings.BucketSection))
+            problems.AddRange(
+                MirrorView.ProblemsOf(
+                    bucket,
+                    await TreeRows.ReadAsync<NotifierStatus>(Context, Api.TreeSettings.IdOf(key), TreeRows.Notifier),
+                    Facts.Now
+                )
+            );
+        return problems;
+    }
+
     private HealthReport WithProblems(HealthReport report)
     {
         HealthProblem[] problems =
@@ -78,6 +111,8 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
                 : Array.Empty<HealthProblem>(),
             .. DeletionVerbs.Problems(Facts.DeletionPause),
             .. BackupNote.Problems(report.Backups, Facts.Now),
+            .. report.Mirrors.SelectMany(mirror => mirror.Problems()),
+            .. report.OfNotifications,
         ];
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }

@@ -51,6 +51,11 @@ internal sealed record HealthReport(
 
     public ImmutableArray<BackupNote> Backups { get; init; } = [];
 
+    public ImmutableArray<MirrorView> Mirrors { get; init; } = [];
+
+    /// <summary>What is wrong with the notifications of buckets.</summary>
+    public ImmutableArray<HealthProblem> OfNotifications { get; init; } = [];
+
     /// <summary>Files that are not healthy, by the keys of <see cref="HealthCounts"/>.</summary>
     public ImmutableSortedDictionary<string, long> Counts { get; init; } =
         ImmutableSortedDictionary<string, long>.Empty;

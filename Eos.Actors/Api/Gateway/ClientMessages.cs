@@ -12,6 +12,7 @@ public static class ClientMessages
     [
         .. GatewayWire.Manifests,
         .. GatewayEntryWire.Manifests,
+        .. FeedProtocol.Manifests,
         .. HandleProtocol.Manifests,
         .. HoldProtocol.Manifests,
         .. KeyWire.Manifests,

@@ -47,7 +47,8 @@ internal static class ObjectAttributes
 
     /// <summary>Of a bucket.</summary>
     public const string Lifecycle = User + "lifecycle",
-        Versioning = User + "versioning";
+        Versioning = User + "versioning",
+        Notifications = User + "notification";
 
     /// <summary>Of a bucket: `Enabled`, or its <see cref="DefaultRetention"/>.</summary>
     public const string ObjectLock = User + "object-lock";

@@ -33,6 +33,14 @@ internal static class S3Schema
         ["Rule/Transition"] = Anything,
         ["Rule/NoncurrentVersionTransition"] = Anything,
 
+        ["/NotificationConfiguration"] = "QueueConfiguration* TopicConfiguration*",
+        ["NotificationConfiguration/QueueConfiguration"] = "Id Queue Event* Filter",
+        ["NotificationConfiguration/TopicConfiguration"] = "Id Topic Event* Filter",
+        ["QueueConfiguration/Filter"] = "S3Key",
+        ["TopicConfiguration/Filter"] = "S3Key",
+        ["Filter/S3Key"] = "FilterRule*",
+        ["S3Key/FilterRule"] = "Name Value",
+
         ["/Delete"] = "Object* Quiet",
         ["Delete/Object"] = "Key VersionId ETag LastModifiedTime Size",
 

@@ -22,6 +22,8 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
     /// <summary>False spares looks for long rows; it changes no outcome.</summary>
     private bool? _mayHaveLong;
 
+    public Feeds Feeds { get; } = new(rows);
+
     private bool MayHaveLong => _mayHaveLong ??= rows.Under(LongIndexForm.Mark).Any();
 
     public void Apply(ReadOnlySpan<byte> journal, ImmutableArray<IndexOp> changes, LogIndex entry)
@@ -31,6 +33,12 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
             _mayHaveLong = true;
         foreach (var change in changes)
         {
+            if (change.Index == Feeds.Index)
+            {
+                Feeds.Apply(change);
+                continue;
+            }
+
             var row = RowAfter(change, journal, entry);
             if (form == Short && MayHaveLong)
                 rows.Delete(Long.KeyOf(change.Index, change.Key.Span, journal));
@@ -44,6 +52,8 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 
     public IAnswer Scan(ScanIndex question)
     {
+        if (question.Index == Feeds.Index)
+            return Feeds.Scan(question);
         var prefix = question.Prefix.ToArray();
         var from = prefix;
         if (question.After.Length > 0)

@@ -54,6 +54,9 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
                 Errno.Stale,
                 $"journal '{entry.PersistenceId}' ends at {end.Highest}, not at {entry.ExpectedSequenceNr}"
             );
+        if (indexes.Feeds.Refuse(entry.Index) is { } late)
+            return late;
+
         var number = end.Highest;
         var key = SystemKeys.Event(id, 0);
         foreach (var bytes in entry.Events)

@@ -55,7 +55,14 @@ public static class ChildRules
         }
 
         if (c.Template is { } template && c.Call.Caller.IsRoot)
-            seed = template with { Id = c.Child, Parent = parent.Id, IsQuotaNode = false };
+            seed = template with
+            {
+                Id = c.Child,
+                Parent = parent.Id,
+                IsQuotaNode = false,
+                Mirrored = TreeRules.IsMirror(c.Call.Caller) ? template.Mirrored : "",
+            };
+        seed = seed with { Tree = TreeRules.Inherited(parent, c.Name) };
 
         return Decision.Accept(
             new ChildAdded(c.StampAt(facts), c.Name, seed),

@@ -113,6 +113,7 @@ public static class EntryRules
         var (one, other) = (HiddenNames.VersionsOf(c.One), HiddenNames.VersionsOf(c.Other));
         return (s.Entries.Find(one), s.Entries.Find(other)) switch
         {
+            _ when EntryRoles.OfName(c.One).IsUnfinished() => exchanged,
             (null, null) => exchanged,
             (_, null) => exchanged.And(new EntryRenamed(stamp, one, other)),
             (null, _) => exchanged.And(new EntryRenamed(stamp, other, one)),

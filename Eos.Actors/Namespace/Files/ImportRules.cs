@@ -19,6 +19,11 @@ internal static class ImportRules
         var (caller, directory) = (c.Call.Caller, s.Self!);
         if (Levels.RequireAccounts(facts.Format, "an upload with properties") is { } early)
             return early;
+        if (import.MirrorKey.Length > 0)
+            return !TreeRules.IsMirror(caller)
+                    ? new Refusal(Errno.NotPermitted, "only a mirror copies files with their keys")
+                : directory.Id != import.Directory ? new Refusal(Errno.Stale, "the directory was renamed")
+                : null;
         if (import.Owner is not null && !caller.IsRoot)
             return new Refusal(Errno.NotPermitted, "only root names the owner of a file");
 
@@ -30,7 +35,12 @@ internal static class ImportRules
             ?? AttributeRules.ValidateSize(file.Attributes.Clear(), file.Attributes);
 
         Refusal? ValidateAttribute(string key, string value) =>
-            AttributeRules.IsKey(key) && (key == PosixAcl.AccessKey || AttributeKeys.IsPlain(key))
+            AttributeRules.IsKey(key)
+            && (
+                key is PosixAcl.AccessKey or ObjectAttributes.ETag or ObjectAttributes.Tags
+                || key.StartsWith(ObjectAttributes.Header, StringComparison.Ordinal)
+                || AttributeKeys.IsPlain(key)
+            )
                 ? OwnershipRules.ChangeAttribute(caller, directory, file, key) ?? AttributeRules.Check(key, value)
                 : new Refusal(Errno.Invalid, $"an upload cannot set '{key}'");
     }
@@ -57,6 +67,8 @@ internal static class ImportRules
     /// <param name="file">With the owner of its open.</param>
     public static FileRecord Apply(DirectoryRecord directory, FileRecord file, FileImport import)
     {
+        if (import.MirrorKey.Length > 0)
+            return MirrorRules.Apply(file, import);
         var attributes = file
             .Attributes.RemoveRange(
                 file.Attributes.Keys.Where(key =>

@@ -9,7 +9,7 @@ namespace Eos.Namespace;
 internal static class RetentionRules
 {
     public static Refusal? Validate(Caller caller, Intent intent, FileRecord? file) =>
-        caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read
+        caller.AsksAt == 0 || TreeRules.IsMirror(caller) || intent is Intent.Enter or Intent.Read
             ? null
             : At(caller.IsExpiryPaused ? 0 : caller.AsksAt, file);
 

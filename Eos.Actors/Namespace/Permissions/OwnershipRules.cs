@@ -83,7 +83,7 @@ public static class OwnershipRules
         return Decision.Accept(learnt, c.Done());
     }
 
-    private static ImmutableArray<Effect> InformParent(DirectoryState s, ICommand c, Owner owner, uint mode)
+    internal static ImmutableArray<Effect> InformParent(DirectoryState s, ICommand c, Owner owner, uint mode)
     {
         var self = s.Self!;
         if (self.Id == DirectoryId.Root)

@@ -64,7 +64,8 @@ public sealed partial record DirectoryState
             file = file with { Attributes = TapeCopy.AfterRetrieve(file) };
         var left = file.Content.Locations.Union(open.Plan.Locations).Except(x.Locations).ToImmutableArray();
         var converted = (file with { Open = open.Id, Content = content }).WithDropsOf(left);
-        return WithRecord(entry, converted).WithUnlinked(file.Id, left);
+        return WithRecord(entry, Self!.Tree == default ? converted : converted.AsCopyOf(MirrorKeys.Of(file)))
+            .WithUnlinked(file.Id, left);
     }
 
     /// <summary>The upload has come to a filesystem: whoever sent it there has had the answer.</summary>

@@ -170,6 +170,7 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
                 ?? Limits.TakeFile(file.Path)
                 ?? Limits.ChangeFile(link)
                 ?? ReservedNames.CheckTarget(link)
+                ?? CheckTreeBorder(file.Path, file.Above ?? directory.Record, directory.Record)
             ) is
             { } limit
         )

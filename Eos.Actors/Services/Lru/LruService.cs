@@ -48,7 +48,11 @@ internal sealed class LruService : IService
         var directory = item.Walked!;
         if (!ReferenceEquals(_last.Directory, directory))
         {
-            var isSpared = directory.Path.IsRoot || LruJob.IsSpared(directory.Path, facts.Settings.Instance);
+            var isSpared =
+                directory.Path.IsRoot
+                || facts.View.Configuration.Trees.GetValueOrDefault(directory.Record.Tree)
+                    is { State: not TreeState.Writable }
+                || LruJob.IsSpared(directory.Path, facts.Settings.Instance);
             _last = (directory, isSpared ? null : LruRules.Parse(directory.Attributes));
         }
 

@@ -26,6 +26,12 @@ internal static class InstanceMeter
         Gauge("eos_deletion_paused", "1: automatic deletion is paused", report =>
             [new(report.Problems.Any(problem => problem.Section == DeletionVerbs.Section) ? 1 : 0)]
         );
+        Gauge("eos_mirror_lag_seconds", "Age of the oldest change that a mirror may lack", report =>
+            report.Mirrors.Select(mirror => Of(mirror.Lag, "tree", mirror.Path))
+        );
+        Gauge("eos_mirror_failed", "Entries that a mirror could not copy", report =>
+            report.Mirrors.Select(mirror => Of(mirror.Status.Failed, "tree", mirror.Path))
+        );
         Gauge("eos_filesystems", "Filesystems by state", Filesystems);
         Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);
         Gauge("eos_filesystem_fullest_ratio", "Fill of the fullest filesystem, 0 to 1", Fullest);

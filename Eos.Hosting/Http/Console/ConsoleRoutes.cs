@@ -87,6 +87,7 @@ internal static class ConsoleRoutes
     private static ConsoleRoute[] Services() =>
         [
             new(Get, "services", "List background services", "service ls"),
+            new(Get, "mirrors", "List mirrored trees and their lag", "mirror status"),
             new(Get, "services/status", "Get a service's settings, jobs and failures", "service status", "{service}"),
             new(Post, "services/configure", "Configure the service", "service config", "{service} {key}={value}"),
             new(

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.IO;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using Eos.Cli.Commands;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Hosting;
@@ -251,6 +252,31 @@ public sealed class StreamTests(SharedInstance instance)
         Assert.Equal(
             ["a", "b"],
             await Files.ListSource(folder).Select(entry => entry.Name).RunWith(Sink.Seq<string>(), system)
+        );
+    }
+
+    [Fact]
+    public async Task A_source_of_changes_goes_on_from_its_cursor()
+    {
+        using var system = ActorSystem.Create("changes");
+        var folder = await instance.NewDirectoryAsync();
+        do await Files.AdministerAsync("tree", "add", [folder], null, Never);
+        while (
+            (await Files.AdministerAsync("tree", "ls", [folder], null, Never)).Records[0].ValueOf("state") != "ready"
+        );
+        var start = (await Files.ReadChangesAsync(folder, "")).Cursor;
+        var changes = Files.ChangeSource(folder, start).Take(2).RunWith(Sink.Seq<Api.TreeChange>(), system);
+
+        await Files.MakeDirectoryAsync($"{folder}/a");
+        await Files.RenameAsync($"{folder}/a", $"{folder}/b");
+
+        Assert.Equal(
+            [$"Created {folder}/a", $"Renamed {folder}/b"],
+            (await changes).Select(one => $"{one.Kind} {one.Path}")
+        );
+        Assert.Equal(
+            (await changes)[1],
+            await Files.ChangeSource(folder, (await changes)[0].Cursor).RunWith(Sink.First<Api.TreeChange>(), system)
         );
     }
 

@@ -296,8 +296,11 @@ public sealed partial class NamespaceInMemory : IClock
 
     public static CapabilityKey Key { get; } = new(1, [.. new byte[32]]);
 
+    internal List<FeedRow> Feed { get; } = [];
+
     private void Follow(DirectoryId id, Decision decision)
     {
+        var first = State(id);
         foreach (var e in TotalsRules.WithDueMark(State(id), decision, Now).Events)
         {
             var before = State(id);
@@ -306,5 +309,6 @@ public sealed partial class NamespaceInMemory : IClock
                 _rows.Apply(id, [ghost with { Change = Kv.SystemProtocol.IndexChange.Set }]);
             _rows.Apply(id, IndexRules.Changes(before, e, _directories[id]));
         }
+        Feed.AddRange(FeedRules.Changes(first, decision, State(id), Now));
     }
 }

@@ -46,6 +46,8 @@ def plan(seed, interfaces):
     features = {feature for feature in FEATURES if chance.random() < (0.2 if feature == "lock" else 0.45)}
     if "lock" in features:
         features.add("s3-versions")
+    if seed % 2:
+        features.add("mirror")
     steps = []
     for number in range(STEPS):
         action = chance.choices(list(ACTIONS), list(ACTIONS.values()))[0] if number > 3 else "write"
@@ -67,6 +69,7 @@ class Run:
         self.node, self.by, self.on = node, interfaces, features
         self.s3, self.dav, self.mount = interfaces["s3"], interfaces["dav"], interfaces["a"]
         self.top, self.outside = f"{BUCKETS}/run{Run.count}", f"/eos/dev/run{Run.count}"
+        self.copy = f"{BUCKETS}/copy{Run.count}"
         self.files, self.links, self.versions, self.is_shared = {}, {}, {}, True
         self.changes, self.events = collections.Counter(), []
 
@@ -103,9 +106,16 @@ class Run:
             f"token --path {top}/ --tree --permission rwx --owner {OWNER} --expires {int(time.time()) + 3600}",
         )
         self.node.token = re.search(r"zteos64:\S+", made)[0]
+        if "mirror" in on:
+            with open(f"{self.node.folder}/token", "w") as file:
+                file.write(admin(f"token --path {top}/ --tree --permission rx --owner root --expires 1d").split()[-1])
+            source = f"--from http://{self.node.at['http']} {top} --token-file {self.node.folder}/token"
+            admin(f"tree add {top}", f"mirror add {self.copy} {source}")
         self.node.take_events()
 
     def tear_down(self):
+        if "mirror" in self.on:
+            admin(f"mirror rm {self.copy}")
         if "drain" in self.on:
             admin("fs config 1 configstatus=rw")
 
@@ -250,7 +260,7 @@ class Run:
     def link(self, by, _, key, *__):
         name = f"{self.outside}/{len(self.links)}.{time.monotonic_ns()}"
         if "links" in self.on and key in self.files:
-            if self.expect("s3-versions" not in self.on, self.by[by].link, OWNER, self.path(key), name):
+            if self.expect(not self.on & {"s3-versions", "mirror"}, self.by[by].link, OWNER, self.path(key), name):
                 self.links[name] = self.files[key]
 
     def unlink(self, *_):
@@ -345,8 +355,11 @@ class Run:
 
     def move_folder(self, *_):
         is_locked = "lock" in self.on and any(key.startswith("d/") for key, _ in self.versions)
-        if self.expect(not is_locked, self.dav.rename, OWNER, self.path("d"), f"{self.outside}/d"):
-            self.dav.rename(OWNER, f"{self.outside}/d", self.path("d"))
+        away = self.path("away") if "mirror" in self.on else f"{self.outside}/d"
+        if self.expect(not is_locked, self.dav.rename, OWNER, self.path("d"), away):
+            self.dav.rename(OWNER, away, self.path("d"))
+            if "mirror" in self.on:
+                self.note("RENAME", "dav", OWNER, "away")
             self.note("RENAME", "dav", OWNER, "d")
 
     def prune(self, *_):
@@ -444,6 +457,16 @@ class Run:
             require(events == self.events, f"workflows hear of {events} instead of {self.events}")
         self.events = []
 
+    def check_mirror(self):
+        """The mirror has the same keys, bytes and denials, and takes no writes."""
+        read = lambda: {key: self.s3.read(OWNER, f"{self.copy}/{key}") for key in self.s3.keys(OWNER, self.copy)}
+        denied = lambda: {key for key in self.files if isinstance(attempt(self.dav.read, COLLEAGUE, f"{self.copy}/{key}"), Refused)}
+        files = {key: file.data for key, file in self.files.items()}
+        closed = {key for key in self.files if isinstance(attempt(self.dav.read, COLLEAGUE, self.path(key)), Refused)}
+        require(soon(lambda: attempt(read) == files and denied() == closed), f"the mirror has {attempt(read)}")
+        for one in self.s3, self.dav, self.mount:
+            self.expect(False, one.write, OWNER, f"{self.copy}/a", b"not written")
+
     def audited(self):
         logs = {os.path.realpath(log) for log in glob.glob(f"{self.node.folder}/data/*/io/audit/*.zst*")}
         text = b"".join(subprocess.run(["zstdcat", log], capture_output=True).stdout for log in logs)
@@ -473,6 +496,8 @@ def play(node, interfaces, features, steps):
             done.append(step)
             getattr(run, step[0])(*step[1:])
             run.check(step)
+            if "mirror" in features and (len(steps) - len(done)) % 10 == 0:
+                run.check_mirror()
         run.check_totals()
     except (Fault, Refused) as fault:
         return str(fault), done

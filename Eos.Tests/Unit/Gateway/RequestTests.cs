@@ -46,8 +46,8 @@ public class RequestTests
             .Distinct()
             .Order(StringComparer.Ordinal);
         Assert.Equal(
-            "Acl AdjustReplica Admin AttrLs AttrSet CheckNamespace Chmod Chown Close Convert DropStripe FileInfo "
-                + "Find GetLock HoldFile Leases Link "
+            "Acl AdjustReplica Admin AttrLs AttrSet Changes CheckNamespace Chmod Chown Close Convert Describe "
+                + "DropStripe FileInfo Find GetLock HoldFile Leases Link "
                 + "ListFilesystems ListGroups ListNodes ListSpaces Ls Mkdir NsMaster NsStat OpenRead OpenUpdate "
                 + "OpenWrite Prefetch Prepare Rename RenameWithSymlink RenewOpen Reopen "
                 + "Rm RmDir RmTree SetLayout SetLock Stat Statvfs Symlink Tag Touch "

@@ -29,8 +29,25 @@ export function services(query) {
     return [
         service && panel({ title: name(service), route: "services/status", values: { service }, draw: details }),
         panel({ title: "Services", route: "services", draw: list }),
+        panel({ title: "Mirrors", route: "mirrors", draw: mirrors }),
     ];
 }
+
+const MIRROR_LEVELS = { "in-sync": "ok", source: "ok", copying: "busy", verifying: "busy", behind: "busy" };
+
+const mirrors = (all) =>
+    table(
+        [
+            ["Tree", (row) => [name(row.path), h("small.quiet", name(row.peer))]],
+            ["State", (row) => badge(MIRROR_LEVELS[row.state] ?? "warning", row.state)],
+            ["Lag", (row) => row.lag > 0 && duration(row.lag), "number"],
+            ["Files", (row) => number(row.files), "number"],
+            ["Failed", (row) => number(row.failed), "number"],
+            ["Error", (row) => h("small", name(row.error)), "text"],
+        ],
+        all,
+        "No tree is mirrored.",
+    );
 
 const list = (all) =>
     table(

@@ -45,6 +45,12 @@ internal static class BucketSettings
         {
             IsRemovable = true,
         },
+        ["notification"] = new(
+            ObjectAttributes.Notifications,
+            NotificationRule.Root,
+            null,
+            BucketNotifications.SwitchAsync
+        ),
         ["object-lock"] = new(ObjectLock.Key, ObjectLock.Root, "ObjectLockConfigurationNotFoundError", (call, body) =>
             Task.FromResult(ObjectLock.Check(call.Bucket, body))
         )

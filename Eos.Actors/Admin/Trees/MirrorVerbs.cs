@@ -1,0 +1,188 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Eos.Api;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`mirror …`: they change a tree's settings, which the master's service follows.</summary>
+internal static class MirrorVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        Changing("add", (f, top, now) =>
+            top.SettingsIn(now)?.State == TreeState.Following || !f.Has("from")
+                ? Revision.Refuse(
+                    f.Has("from") ? Errno.Exists : Errno.Invalid,
+                    $"{top.Path}: needs --from, and must not be a mirror yet"
+                )
+                : Link(f, top, now, follows: true)
+        ),
+        Changing("follow", (f, top, now) => Link(f, top, now, follows: true)),
+        Changing("peer", (f, top, now) => Link(f, top, now, follows: false)),
+        Changing("pause", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = true })),
+        Changing("resume", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = false })),
+        Changing("verify", (_, top, now) =>
+            top.SettingsIn(now)?.State == TreeState.Following
+                ? WithMirror(top, now, mirror => mirror with { Verifications = mirror.Verifications + 1 })
+                : NoMirror(top)
+        ),
+        Changing("demote", (_, top, now) => top.SettingsIn(now) switch
+            {
+                not { IsClosed: true } => top.NoTree,
+                { State: TreeState.Following } => Revision.Refuse(
+                    Errno.Invalid,
+                    $"{top.Path}: is a mirror, and takes no writes"
+                ),
+                var tree => top.Set(tree with { State = TreeState.Demoted }),
+            }),
+        Changing("rm", (_, top, now) =>
+            now[MirrorSettings.Section, top.Key] is null
+                ? NoMirror(top)
+                : top.Set(
+                        top.SettingsIn(now)! is var tree && tree.State == TreeState.Following
+                            ? tree with
+                            {
+                                State = TreeState.Demoted,
+                            }
+                            : tree
+                    )
+                    .And(MirrorSettings.Section, top.Key, null)
+                    .And(MirrorSettings.TokenSection, top.Key, null)
+        ),
+        new("mirror", "check", AdminRight.Root, f =>
+            f.RequireAccounts()
+            ?? (
+                Validate(Parse(f, null), f.Option("token")) is { } wrong
+                    ? new AdminVerdict.No(wrong)
+                    : AdminVerdict.Say()
+            )
+        ),
+        TreeOperation.Verb("mirror", "promote", PromoteAsync),
+        TreeOperation.Verb("mirror", "status", StatusAsync, AdminRight.Administrator),
+    ];
+
+    private static AdminVerb Changing(string verb, Func<AdminFacts, TreeTop, InstanceState, Revision> revise) =>
+        TreeOperation.Verb("mirror", verb, operation =>
+            operation.ChangeAsync((top, now) => revise(operation.Asked, top, now))
+        );
+
+    private static Revision NoMirror(TreeTop top) =>
+        Revision.Refuse(Errno.NoEntry, $"{top.Path}: is no mirror: see 'eos mirror status'");
+
+    private static Revision WithMirror(TreeTop top, InstanceState now, Func<MirrorSettings, MirrorSettings> change) =>
+        MirrorSettings.Of(now, top.Id) is { } mirror ? change(mirror).Into(Revision.None, top.Id) : NoMirror(top);
+
+    /// <summary>Stores the other site. What is not given stays as it is.</summary>
+    private static Revision Link(AdminFacts f, TreeTop top, InstanceState now, bool follows)
+    {
+        if (top.SettingsIn(now) is not { IsClosed: true } tree)
+            return top.NoTree;
+        var old = MirrorSettings.Of(now, top.Id);
+        var mirror = Parse(f, old);
+        var token = f.Has("token") ? f.Option("token") : now[MirrorSettings.TokenSection, top.Key] ?? "";
+        if (Validate(mirror, token) is { } wrong)
+            return Revision.Refuse(wrong.Why, wrong.Text);
+        if (follows || old is null)
+            mirror = mirror with { Number = now.Changes + 1, IsPaused = false, Verifications = 0 };
+        return mirror
+            .Into(top.Set(follows ? tree with { State = TreeState.Following } : tree), top.Id)
+            .And(MirrorSettings.TokenSection, top.Key, token);
+    }
+
+    private static MirrorSettings Parse(AdminFacts f, MirrorSettings? old) =>
+        (old ?? new([], "", 0)) with
+        {
+            Endpoints = f.Has("from")
+                ? [.. f.Option("from").Split(',', StringSplitOptions.TrimEntries)]
+                : old?.Endpoints ?? [],
+            Path = f.Word(1) is { Length: > 0 } given ? given : old?.Path ?? "",
+            Authority = f.Has("authority") ? f.Option("authority") : old?.Authority ?? "",
+        };
+
+    private static Refusal? Validate(MirrorSettings mirror, string token) =>
+        mirror.Endpoints.IsEmpty || !mirror.Path.StartsWith('/') || token.Length == 0
+            ? new(Errno.Invalid, "the other site needs --from, the absolute path of its tree, and --token-file")
+        : mirror.Endpoints.FirstOrDefault(text => !IsEndpoint(text)) is { } wrong
+            ? new(Errno.Invalid, $"'{wrong}' is neither http://HOST:PORT nor https://HOST:PORT")
+        : mirror.Authority.Length > 0 && !IsCertificate(mirror.Authority)
+            ? new(Errno.Invalid, "the authority is no certificate in PEM")
+        : null;
+
+    private static bool IsEndpoint(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" };
+
+    private static bool IsCertificate(string pem)
+    {
+        try
+        {
+            using var certificate = X509Certificate2.CreateFromPem(pem);
+            return true;
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>EAGAIN: the mirror may still lack changes, or the source may still take some.</summary>
+    private static async Task<IFinal> PromoteAsync(TreeOperation operation)
+    {
+        var f = operation.Asked;
+        var status = operation.Top is { } named
+            ? await operation.ReadAsync<MirrorStatus>(named.Id, TreeRows.Mirror)
+            : null;
+        var view = operation.Top is { } known ? MirrorView.Of(f.Instance, known.Id, known.Path, status, f.Now) : null;
+        var loss = view is { Tree.State: TreeState.Following, IsDrained: false }
+            ? $"; it lacks the changes of up to {view.Lag} s"
+            : "";
+        return await operation.ChangeAsync(
+            (top, now) =>
+                top.SettingsIn(now) switch
+                {
+                    not { IsClosed: true } => top.NoTree,
+                    { State: TreeState.Writable } => Revision.None,
+                    { State: TreeState.Demoted } when !f.Has("force") => Revision.Refuse(
+                        Errno.Busy,
+                        $"{top.Path}: is demoted and follows no site: run 'eos mirror follow', or add --force"
+                    ),
+                    _ when !f.Has("force") && view is not { IsDrained: true } => Revision.Refuse(
+                        Errno.TryAgain,
+                        $"{top.Path}: {view?.WhyNotDrained}; --force does not wait"
+                    ),
+                    var tree => top.Set(
+                        tree with
+                        {
+                            State = TreeState.Writable,
+                            Term = Math.Max(tree.Term, status?.PeerTerm ?? 0) + 1,
+                        }
+                    ),
+                },
+            $"success: {operation.Top?.Path} takes writes{loss}"
+        );
+    }
+
+    private static async Task<IFinal> StatusAsync(TreeOperation operation)
+    {
+        var (f, records) = (operation.Asked, new List<AdminRecord>());
+        foreach (var (id, path, _) in await operation.ListAsync())
+            if (
+                MirrorView.Of(
+                    f.Instance,
+                    id,
+                    path,
+                    await operation.ReadAsync<MirrorStatus>(id, TreeRows.Mirror),
+                    f.Now
+                ) is
+                { } view
+            )
+                records.Add(view.ToRecord(f.Settings.Instance));
+        return operation.Top is { } top && records.Count == 0
+            ? Refused.For(f.Request.Head.Op, NoMirror(top).Refusal!)
+            : operation.Answer(records);
+    }
+}

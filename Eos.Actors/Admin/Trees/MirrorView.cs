@@ -1,0 +1,122 @@
+using Eos.Api;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>A mirrored tree as `mirror status`, `health`, `/metrics` and the console show it.</summary>
+/// <param name="Settings">Null: the tree is demoted, and knows no other site.</param>
+internal sealed record MirrorView(
+    DirectoryId Id,
+    string Path,
+    TreeSettings Tree,
+    MirrorSettings? Settings,
+    MirrorStatus Status,
+    Instant Now
+)
+{
+    public const string Section = "mirror";
+
+    /// <summary>
+    /// In seconds: a status is so long taken for the present, and a lag or a failure so long for normal.
+    /// </summary>
+    private const int MaxAge = 5,
+        MaxLag = 300,
+        MaxFailing = 30;
+
+    /// <summary>The age in seconds of the oldest change that may be missing, or of the last contact.</summary>
+    public ulong Lag => Tree.State == TreeState.Following ? (ulong)Math.Max(0, Now.Seconds - Status.SyncedAt) : 0;
+
+    public bool IsDrained => IsInSync && Status.IsDrained;
+
+    public string WhyNotDrained =>
+        IsInSync ? "the source is not demoted"
+        : Status.Error.Length > 0 ? Status.Error
+        : $"the mirror is {State}";
+
+    private bool IsInSync => Status.IsInSync && Lag <= MaxAge && Settings is { IsPaused: false };
+
+    private string State =>
+        Tree.State switch
+        {
+            TreeState.Writable => "source",
+            TreeState.Demoted => "demoted",
+            _ when Settings!.IsPaused => "paused",
+            _ when Status.Error.Length > 0 => "failing",
+            _ when Status.NeedsWalk => "copying",
+            _ when Status.Walk > Status.CompleteWalk || Status.Verifications < Settings.Verifications => "verifying",
+            _ => IsInSync ? "in-sync" : "behind",
+        };
+
+    /// <returns>Null: the tree takes writes, and knows no other site.</returns>
+    public static MirrorView? Of(InstanceState instance, DirectoryId id, string path, MirrorStatus? status, Instant now)
+    {
+        var settings = MirrorSettings.Of(instance, id);
+        var tree = instance[TreeSettings.Section, TreeSettings.KeyOf(id)] is { } text ? TreeSettings.Parse(text) : null;
+        return tree is null || (settings is null && tree.State == TreeState.Writable)
+            ? null
+            : new(
+                id,
+                path,
+                tree,
+                settings,
+                status is not null && status.Number == settings?.Number
+                    ? status
+                    : new(0) { NeedsWalk = true, SyncedAt = now.Seconds },
+                now
+            );
+    }
+
+    public static IEnumerable<HealthProblem> ProblemsOf(string bucket, NotifierStatus? status, Instant now)
+    {
+        if (status is { FailingSince: > 0 } && now.Seconds - status.FailingSince > MaxFailing)
+            yield return new(
+                HealthLevel.Warning,
+                Section,
+                $"the notifications of bucket {bucket} are not delivered: {status.Error}",
+                "Check the URLs in 'eos webhook ls'."
+            );
+        if (status is not null && now.Seconds - status.LostAt < TimeSpan.SecondsPerDay)
+            yield return new(
+                HealthLevel.Warning,
+                Section,
+                $"notifications of bucket {bucket} were lost within the last day",
+                "Their receivers must list the bucket."
+            );
+    }
+
+    public IEnumerable<HealthProblem> Problems()
+    {
+        if (Tree.State == TreeState.Demoted)
+            yield return new(
+                HealthLevel.Warning,
+                Section,
+                $"{Path} is demoted, and takes no writes",
+                "Run 'eos mirror follow' or 'eos mirror promote'."
+            );
+        else if ((long)Lag > (Status.Error.Length > 0 ? MaxFailing : MaxLag))
+            yield return new(
+                HealthLevel.Warning,
+                Section,
+                $"the mirror {Path} lags by {Lag} s: {WhyNotDrained}",
+                "See 'eos mirror status'."
+            );
+    }
+
+    public AdminRecord ToRecord(string instance) =>
+        AdminRecord
+            .Empty.Add("path", Path)
+            .Add("state", State)
+            .Add("lag", Lag)
+            .Add("term", Tree.Term)
+            .Add("peer", Settings is null ? "" : $"{string.Join(',', Settings.Endpoints)} {Settings.Path}")
+            .Add("files", Status.Files)
+            .Add("bytes", Status.Bytes)
+            .Add("failed", Status.Failed)
+            .Add("differences", Status.Differences)
+            .Add("conflicts", Status.Conflicts)
+            .Add("kept", MirrorSettings.DirectoryOf(instance, Id))
+            .Add("error", Status.Error);
+}

@@ -1,0 +1,113 @@
+using Eos.Api;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>The directory that a command about a tree names.</summary>
+/// <param name="Mark">The tree that it lies in; 0: none.</param>
+internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId Mark, bool HasProc)
+{
+    public string Key => TreeSettings.KeyOf(Id);
+
+    public Revision NoTree => Revision.Refuse(Errno.NoEntry, $"{Path}: is not the top of a tree: see 'eos tree ls'");
+
+    public TreeSettings? SettingsIn(InstanceState now) =>
+        now[TreeSettings.Section, Key] is { } text ? TreeSettings.Parse(text) : null;
+
+    public Revision Set(TreeSettings tree) => Revision.Set(TreeSettings.Section, Key, $"{tree}");
+}
+
+/// <summary>Runs a command whose first word, if it has one, is the top of a tree.</summary>
+internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<IFinal>> run, OperationFacts facts)
+    : Operation(asked.Request.Head, asked.Who, facts)
+{
+    public AdminFacts Asked => asked;
+
+    /// <summary>Null: the command names none.</summary>
+    public TreeTop? Top { get; private set; }
+
+    public static AdminVerb Verb(
+        string noun,
+        string verb,
+        Func<TreeOperation, Task<IFinal>> run,
+        AdminRight right = AdminRight.Root
+    ) =>
+        new(noun, verb, right, f =>
+            (right == AdminRight.Root ? f.RequireAccounts() : null)
+            ?? AdminVerdict.Run(facts => new TreeOperation(f, run, facts))
+        );
+
+    public Task<T?> ReadAsync<T>(DirectoryId top, char kind)
+        where T : class => TreeRows.ReadAsync<T>(Context, top, kind);
+
+    public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(asked.Request, [.. records], []);
+
+    /// <summary>The change log names the command, and never a token.</summary>
+    public async Task<IFinal> ChangeAsync(Func<TreeTop, InstanceState, Revision> revise, string? success = null)
+    {
+        if (Top is not { } top)
+            return Refuse(Errno.Invalid, "the command needs a directory");
+        var note = $"{asked.Request.Noun} {asked.Request.Verb} {top.Path}";
+        return await ChangeInstanceAsync(now =>
+            revise(top, now) is var revision
+            && revision.Refusal is null
+            && InstanceRows.Effective(now, revision) is not null
+                ? revision with
+                {
+                    Note = note,
+                }
+                : revision
+        ) ?? new Report(Op, [], [success ?? $"success: {note}"]);
+    }
+
+    /// <summary>The named tree, or all.</summary>
+    public async Task<List<(DirectoryId Id, string Path, TreeSettings Tree)>> ListAsync()
+    {
+        var trees = new List<(DirectoryId, string, TreeSettings)>();
+        foreach (
+            var (key, text) in Facts
+                .Instance()
+                .Section(TreeSettings.Section)
+                .Where(tree => Top is null || tree.Key == Top.Key)
+        )
+            trees.Add(
+                (
+                    TreeSettings.IdOf(key),
+                    await AscendAsync(TreeSettings.IdOf(key), []) is { } path ? $"{path}" : $"cid:{key}",
+                    TreeSettings.Parse(text)
+                )
+            );
+        return trees;
+    }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var text = asked.Word(0);
+        if (Facts.Roster() is null)
+            return Refuse(Errno.NotSupported, "trees need an instance with a metadata store of its own");
+        if (text.Length == 0)
+            return await run(this);
+
+        var (path, end) = await ParseAsync(text);
+        (var found, end) = end is null ? await FindAsync(path, follow: true) : new(end);
+        var proc = $"/eos/{Facts.Settings.Instance}/proc";
+        if (found is FoundDirectory { Record: var directory })
+            Top = new(
+                directory.Id,
+                $"{found.Path}",
+                directory.Tree,
+                Identity.Scopes.IsWithin(proc, $"{found.Path}") || Identity.Scopes.IsWithin($"{found.Path}", proc)
+            );
+        else if (
+            end is Refused { Why: Errno.NoEntry }
+            && EntryNumber.IsOne(text)
+            && EntryNumber.Parse(text).Number.Directory is { } removed
+        )
+            Top = new(removed, text, default, HasProc: true);
+        return Top is null ? end ?? Refuse(Errno.NotADirectory, $"{text}: is not a directory") : await run(this);
+    }
+}

@@ -1,0 +1,169 @@
+using Eos.Api;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>`tree add|ls|rm`, `webhook add|ls|rm`, and `tree notify`, by which S3 switches notifications.</summary>
+internal static class TreeVerbs
+{
+    private const int MaxWebhookName = 64,
+        MaxUrl = 2000;
+
+    public static readonly AdminVerb[] All =
+    [
+        TreeOperation.Verb("tree", "add", operation => operation.ChangeAsync(Add)),
+        TreeOperation.Verb("tree", "rm", operation => operation.ChangeAsync(Remove)),
+        TreeOperation.Verb("tree", "notify", NotifyAsync),
+        TreeOperation.Verb("tree", "ls", ListAsync, AdminRight.Administrator),
+        new("webhook", "add", AdminRight.Root, f => f.RequireAccounts() ?? AddWebhook(f.Word(0), f.Word(1))),
+        new("webhook", "rm", AdminRight.Root, f =>
+            AdminVerdict.Change(
+                now =>
+                    now[NotificationSettings.WebhookSection, f.Word(0)] is null
+                        ? Revision.Refuse(Errno.NoEntry, $"there is no webhook '{f.Word(0)}'")
+                        : Revision.Remove(NotificationSettings.WebhookSection, f.Word(0)),
+                $"success: removed the webhook {f.Word(0)}"
+            )
+        ),
+        new("webhook", "ls", AdminRight.Root, f =>
+            AdminVerdict.Rows(
+                f.Instance.Section(NotificationSettings.WebhookSection)
+                    .Select(one =>
+                        AdminRecord
+                            .Empty.Add("name", one.Key)
+                            .Add("arn", NotificationRule.ArnOf(one.Key))
+                            .Add("url", one.Value)
+                    )
+            )
+        ),
+    ];
+
+    /// <summary>A tree that exists for a bucket's notifications gets its border.</summary>
+    public static Revision Add(TreeTop top, InstanceState now) =>
+        top.SettingsIn(now) switch
+        {
+            { IsEnding: true } => Revision.Refuse(
+                Errno.TryAgain,
+                $"{top.Path}: its earlier tree is still being removed"
+            ),
+            { IsOpen: true } open => top.Set(open with { IsOpen = false, IsReady = false }),
+            { } => Revision.None,
+            _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.Mark)] is not null => Revision.Refuse(
+                Errno.Invalid,
+                $"{top.Path}: lies in a tree, or in a bucket with notifications"
+            ),
+            _ when top.HasProc => Revision.Refuse(
+                Errno.Invalid,
+                $"{top.Path}: a tree cannot include the instance's proc directory, or lie in it"
+            ),
+            _ when now.Section(TreeSettings.Section).Count >= TreeSettings.MaxTrees => Revision.Refuse(
+                Errno.NoSpace,
+                $"an instance has at most {TreeSettings.MaxTrees} trees"
+            ),
+            _ => top.Set(new(TreeState.Writable) { Number = now.Changes + 1 }),
+        };
+
+    private static Revision Remove(TreeTop top, InstanceState now) =>
+        top.SettingsIn(now) switch
+        {
+            null => top.NoTree,
+            _ when now[MirrorSettings.Section, top.Key] is not null => Revision.Refuse(
+                Errno.Busy,
+                $"{top.Path}: run 'eos mirror rm' first"
+            ),
+            var tree => top.Set(End(top, tree, now)),
+        };
+
+    /// <summary>A bucket with notifications keeps its feed.</summary>
+    private static TreeSettings End(TreeTop top, TreeSettings tree, InstanceState now) =>
+        tree with
+        {
+            State = TreeState.Writable,
+            IsOpen = true,
+            IsEnding = now[NotificationSettings.BucketSection, top.Key] is null,
+        };
+
+    /// <summary>
+    /// The second word is the bucket's name, or empty to switch them off. It is repeated until it is ready.
+    /// </summary>
+    private static async Task<IFinal> NotifyAsync(TreeOperation operation)
+    {
+        var name = operation.Asked.Word(1);
+        var changed = await operation.ChangeAsync(
+            (top, now) =>
+            {
+                var tree = top.SettingsIn(now);
+                var revision =
+                    name.Length == 0
+                        ? tree is { IsOpen: true }
+                            ? top.Set(tree with { IsEnding = true })
+                            : Revision.None
+                        : (tree is not null || now[TreeSettings.Section, TreeSettings.KeyOf(top.Mark)] is not null)
+                            ? Revision.None
+                            : Add(top, now) is { Refusal: not null } refused
+                                ? refused
+                                : top.Set(new(TreeState.Writable) { Number = now.Changes + 1, IsOpen = true });
+                return revision.And(NotificationSettings.BucketSection, top.Key, name.Length == 0 ? null : name);
+            }
+        );
+        if (changed is not Report report)
+            return changed;
+        var cursor = (await operation.ReadAsync<NotifierStatus>(operation.Top!.Id, TreeRows.Notifier))?.Cursor ?? "";
+        return report with
+        {
+            Records = [AdminRecord.Empty.Add("ready", cursor.Length > 0 == name.Length > 0 ? 1ul : 0)],
+        };
+    }
+
+    private static async Task<IFinal> ListAsync(TreeOperation operation)
+    {
+        var records = new List<AdminRecord>();
+        foreach (var (id, path, tree) in await operation.ListAsync())
+        {
+            var error =
+                await operation.ReadAsync<KeeperStatus>(id, TreeRows.Keeper) is { } kept && kept.Number == tree.Number
+                    ? kept.Error
+                    : "";
+            var state =
+                tree.IsEnding ? "ending"
+                : tree.IsReady ? "ready"
+                : error.Length > 0 ? "failed"
+                : "marking";
+            records.Add(
+                AdminRecord
+                    .Empty.Add("path", path)
+                    .Add("state", state)
+                    .Add("access", $"{tree.State}".ToLowerInvariant())
+                    .Add("border", tree.IsOpen ? "open" : "closed")
+                    .Add("error", error)
+            );
+        }
+
+        return operation.Answer(records);
+    }
+
+    private static AdminVerdict AddWebhook(string name, string url)
+    {
+        if (
+            name.Length is 0 or > MaxWebhookName
+            || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
+        )
+            return AdminVerdict.Refuse(Errno.Invalid, $"a name has 1 to {MaxWebhookName} letters, digits, '-' and '_'");
+        return
+            url.Length <= MaxUrl
+            && Uri.TryCreate(url, UriKind.Absolute, out var parsed)
+            && parsed is { Scheme: "http" or "https", UserInfo: "" }
+            ? AdminVerdict.Change(
+                _ =>
+                    Revision.Set(NotificationSettings.WebhookSection, name, parsed.AbsoluteUri) with
+                    {
+                        Note = $"webhook add {name}",
+                    },
+                $"success: buckets can notify {NotificationRule.ArnOf(name)}"
+            )
+            : AdminVerdict.Refuse(Errno.Invalid, "the URL begins with http:// or https://, and has no user name");
+    }
+}

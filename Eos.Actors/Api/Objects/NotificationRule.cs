@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Xml.Linq;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>One rule of a bucket's notifications: which events of which keys go to which webhook.</summary>
+/// <param name="Events">Without `s3:`.</param>
+internal sealed record NotificationRule(
+    string Id,
+    string Webhook,
+    ImmutableArray<string> Events,
+    string Prefix,
+    string Suffix
+)
+{
+    public const string Root = "NotificationConfiguration";
+
+    public const string Put = "ObjectCreated:Put",
+        Completed = "ObjectCreated:CompleteMultipartUpload",
+        Deleted = "ObjectRemoved:Delete",
+        Marked = "ObjectRemoved:DeleteMarkerCreated";
+
+    private const int MaxRules = 100,
+        MaxNodes = 10_000;
+
+    private static readonly string[] Known = [Put, Completed, Deleted, Marked, "ObjectCreated:*", "ObjectRemoved:*"];
+
+    public static string ArnOf(string webhook) => $"arn:eos:sqs::{webhook}:webhook";
+
+    /// <exception cref="EosException">EINVAL or EBADMSG: the text is no configuration that can be followed.</exception>
+    public static List<NotificationRule> Parse(string text)
+    {
+        var rules = S3Schema
+            .Check(LimitedXml.ParseBare(Encoding.UTF8.GetBytes(text), MaxNodes, Root))
+            .Elements()
+            .Select(Parse)
+            .ToList();
+        return rules.Count <= MaxRules
+            ? rules
+            : throw new EosException(Errno.Invalid, $"a bucket has at most {MaxRules} notifications");
+    }
+
+    public bool Matches(string name, string key) =>
+        Events.Any(wanted =>
+            wanted == name || (wanted.EndsWith('*') && name.StartsWith(wanted[..^1], StringComparison.Ordinal))
+        )
+        && key.StartsWith(Prefix, StringComparison.Ordinal)
+        && key.EndsWith(Suffix, StringComparison.Ordinal);
+
+    private static NotificationRule Parse(XElement rule)
+    {
+        var arn = (string?)(rule.Element("Queue") ?? rule.Element("Topic")) ?? "";
+        if (arn.Split(':') is not ["arn", _, "sqs" or "sns", _, { Length: > 0 } webhook, "webhook"])
+            throw new EosException(Errno.Invalid, $"'{arn}' is no destination such as {ArnOf("NAME")}");
+        var events = rule.Elements("Event").Select(one => one.Value).ToList();
+        if (events.Count == 0 || events.Except(Known.Select(name => $"s3:{name}")).Any())
+            throw new EosException(Errno.Invalid, $"the events are one or more of s3:{string.Join(", s3:", Known)}");
+        var filters = rule.Descendants("FilterRule")
+            .ToLookup(
+                one => ((string?)one.Element("Name"))?.ToUpperInvariant(),
+                one => (string?)one.Element("Value") ?? ""
+            );
+        if (filters.Any(alike => alike.Key is not ("PREFIX" or "SUFFIX") || alike.Count() > 1))
+            throw new EosException(Errno.Invalid, "a filter has at most one prefix and one suffix");
+        return new(
+            (string?)rule.Element("Id") ?? "",
+            webhook,
+            [.. events.Select(name => name["s3:".Length..])],
+            filters["PREFIX"].FirstOrDefault(""),
+            filters["SUFFIX"].FirstOrDefault("")
+        );
+    }
+}

@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using Eos.Gateway;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Api;
+
+/// <summary>How clients and mirrors read a tree and its feed. Nodes accept it from format 5 on.</summary>
+internal static class FeedProtocol
+{
+    public const int MaxNames = 256;
+
+    /// <summary>The cursor of the oldest change that the feed has.</summary>
+    public const string Oldest = "oldest";
+
+    private static readonly Shape<TreeChange> ChangeCodec = new(
+        "tree-change",
+        (v, w) =>
+        {
+            w.Text(1, v.Cursor);
+            w.UInt(2, (ulong)v.Kind);
+            w.Text(3, v.Path);
+            w.Flag(4, v.IsDirectory);
+            w.UInt(5, v.Id);
+            w.UInt(6, v.Size);
+            w.Int(7, v.Time.UtcTicks);
+            w.Text(8, v.From);
+            w.UInt(9, v.Generation);
+            w.Text(10, v.ETag);
+        },
+        r => new TreeChange(
+            r.Text(1),
+            (ChangeKind)r.UInt(2),
+            r.Text(3),
+            r.Flag(4),
+            r.UInt(5),
+            r.UInt(6),
+            new DateTimeOffset(r.Int(7), TimeSpan.Zero)
+        )
+        {
+            From = r.Text(8),
+            Generation = r.UInt32(9),
+            ETag = r.Text(10),
+        }
+    );
+
+    private static readonly Shape<Description> DescriptionCodec = new(
+        "tree-description",
+        (v, w) =>
+        {
+            w.Part(1, TreeEntry.Codec, v.Entry);
+            w.UInt(2, (ulong)v.Why);
+            w.Text(3, v.Text);
+        },
+        r => new Description(r.OptionalPart(1, TreeEntry.Codec), (Errno)r.UInt(2), r.Text(3))
+    );
+
+    /// <summary>Answered <see cref="Changes"/>. ESTALE: the feed does not have all changes since the cursor.</summary>
+    /// <param name="Path">Of a tree's top, or of a directory in it.</param>
+    /// <param name="Since">Empty: only the newest cursor is wanted.</param>
+    public sealed record ReadChanges(Head Head, string Path, string Since) : ILook, IPathRequest
+    {
+        /// <summary>The answer has rows in place of changes with paths.</summary>
+        public bool WantsRows { get; init; }
+
+        string IRequest.Command => "Changes";
+    }
+
+    /// <param name="Store">The id of the metadata store, and how often it was restored.</param>
+    public sealed record Changes(OpId Op, ChangePage Page, DirectoryId Tree, string Store) : IFinal
+    {
+        public ImmutableArray<FeedRow> Rows { get; init; } = [];
+
+        /// <summary>It grows with each failover.</summary>
+        public ulong Term { get; init; }
+
+        /// <summary>No change follows those that were committed before the request.</summary>
+        public bool IsDemoted { get; init; }
+    }
+
+    /// <summary>Answered <see cref="Described"/>, for the first of the names that fit into a message.</summary>
+    /// <param name="Path">Of the tree's top.</param>
+    public sealed record Describe(Head Head, string Path, ImmutableArray<TreeName> Names) : ILook, IPathRequest
+    {
+        /// <summary>The entries that follow the one name are wanted.</summary>
+        public bool IsListing { get; init; }
+
+        string IRequest.Command => "Describe";
+    }
+
+    /// <param name="Next">The name after which a listing goes on. Empty: it is complete.</param>
+    public sealed record Described(OpId Op, ImmutableArray<Description> Entries, string Next) : IFinal;
+
+    /// <param name="Entry">Null without an error: the directory does not have the name.</param>
+    /// <param name="Why">ENOENT: the directory is gone, or has left the tree.</param>
+    public sealed record Description(TreeEntry? Entry, Errno Why = Errno.None, string Text = "");
+
+    public static IEnumerable<Manifest> Manifests =>
+        [
+            GatewayWire.Request<ReadChanges>(
+                "gw.read-changes",
+                (m, w) =>
+                {
+                    w.Text(2, m.Path);
+                    w.Text(3, m.Since);
+                    w.Flag(4, m.WantsRows);
+                },
+                r => new ReadChanges(GatewayWire.HeadOf(r), r.Text(2), r.Text(3)) { WantsRows = r.Flag(4) }
+            ),
+            GatewayWire.Reply<Changes>(
+                "gw.changes",
+                (m, w) =>
+                {
+                    w.Parts(2, ChangeCodec, m.Page.Changes);
+                    w.Text(3, m.Page.Cursor);
+                    w.Flag(4, m.Page.HasMore);
+                    w.UInt(5, m.Tree.Value);
+                    w.Text(6, m.Store);
+                    w.Parts(7, FeedRow.Codec, m.Rows);
+                    w.UInt(8, m.Term);
+                    w.Flag(9, m.IsDemoted);
+                },
+                r => new Changes(
+                    GatewayWire.OpOf(r),
+                    new ChangePage(r.Parts(2, ChangeCodec), r.Text(3), r.Flag(4)),
+                    new DirectoryId(r.UInt(5)),
+                    r.Text(6)
+                )
+                {
+                    Rows = r.Parts(7, FeedRow.Codec),
+                    Term = r.UInt(8),
+                    IsDemoted = r.Flag(9),
+                }
+            ),
+            GatewayWire.Request<Describe>(
+                "gw.describe",
+                (m, w) =>
+                {
+                    w.Text(2, m.Path);
+                    w.Parts(3, TreeName.Codec, m.Names);
+                    w.Flag(4, m.IsListing);
+                },
+                r => new Describe(GatewayWire.HeadOf(r), r.Text(2), r.Parts(3, TreeName.Codec))
+                {
+                    IsListing = r.Flag(4),
+                }
+            ),
+            GatewayWire.Reply<Described>(
+                "gw.described",
+                (m, w) =>
+                {
+                    w.Parts(2, DescriptionCodec, m.Entries);
+                    w.Text(3, m.Next);
+                },
+                r => new Described(GatewayWire.OpOf(r), r.Parts(2, DescriptionCodec), r.Text(3))
+            ),
+        ];
+}

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Api;
+
+/// <summary>A name in a directory. An empty name means the directory itself.</summary>
+internal readonly record struct TreeName(DirectoryId Directory, string Name)
+{
+    public static readonly Shape<TreeName> Codec = new(
+        "tree-name",
+        (v, w) =>
+        {
+            w.UInt(1, v.Directory.Value);
+            w.Text(2, v.Name);
+        },
+        r => new TreeName(new DirectoryId(r.UInt(1)), r.Text(2))
+    );
+}
+
+/// <summary>A change as the feed stores it.</summary>
+/// <param name="At">Of a rename: the new name.</param>
+internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, ulong Id, Instant Time)
+{
+    public static readonly Shape<FeedRow> Codec = new(
+        "feed-row",
+        (v, w) =>
+        {
+            w.UInt(1, (ulong)v.Kind);
+            w.Value(2, TreeName.Codec, v.At);
+            w.Flag(3, v.IsDirectory);
+            w.UInt(4, v.Id);
+            w.At(5, v.Time);
+            w.UInt(6, v.Size);
+            w.UInt(7, v.Generation);
+            if (v.From is { } from)
+                w.Value(8, TreeName.Codec, from);
+            w.Text(9, v.ETag);
+            w.Flag(10, v.IsSecondHalf);
+            w.UInts(11, v.Links);
+        },
+        r => new FeedRow((ChangeKind)r.UInt(1), r.Part(2, TreeName.Codec), r.Flag(3), r.UInt(4), r.At(5))
+        {
+            Size = r.UInt(6),
+            Generation = r.UInt32(7),
+            From = r.OptionalValue(8, TreeName.Codec),
+            ETag = r.Text(9),
+            IsSecondHalf = r.Flag(10),
+            Links = r.UInts(11),
+        }
+    );
+
+    public ulong Size { get; init; }
+
+    public uint Generation { get; init; }
+
+    /// <summary>Of a rename: the old name.</summary>
+    public TreeName? From { get; init; }
+
+    public string ETag { get; init; } = "";
+
+    /// <summary>
+    /// The entry has come from another directory, whose row says so too if it lies in the same tree.
+    /// </summary>
+    public bool IsSecondHalf { get; init; }
+
+    /// <summary>Of a hidden file: the ids of its hard links in other directories, which have changed with it.</summary>
+    public ImmutableArray<ulong> Links { get; init; } = [];
+}

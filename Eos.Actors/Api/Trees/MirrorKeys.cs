@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Eos.Api;
+
+/// <summary>
+/// What an entry is known by at both sites of a mirror. A file's key names the upload that wrote its bytes, and a
+/// directory's the place of its birth. A copy stores the key of its original. That of a file counts only until the
+/// file is written again.
+/// </summary>
+internal static class MirrorKeys
+{
+    public static string Of(FileRecord file) =>
+        file.Mirrored.Split(' ') is [var original, var own] && own == OwnKey(file) ? original : OwnKey(file);
+
+    /// <param name="store">The id of the instance's metadata store.</param>
+    public static string Of(DirectoryRecord directory, string store) =>
+        directory.Mirrored.Length > 0 ? directory.Mirrored : Digest($"{store} {directory.Id}");
+
+    public static FileRecord AsCopyOf(this FileRecord file, string key) =>
+        file with
+        {
+            Mirrored = $"{key} {OwnKey(file)}",
+        };
+
+    private static string OwnKey(FileRecord file) =>
+        Digest($"{file.Inode} {file.Open} {file.Content.Generation} {file.Content.Size}");
+
+    public static string Digest(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 12));
+}

@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Api;
+
+/// <summary>An entry as a mirror compares it. A hard link is described as its file.</summary>
+/// <param name="Properties">With its <see cref="MirrorKeys">key</see>.</param>
+internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileImport Properties)
+{
+    /// <summary>The mode of a directory uses the places of the set-ID bits for itself.</summary>
+    public const int DirectorySetIdShift = 4;
+
+    public static readonly Shape<TreeEntry> Codec = new(
+        "tree-entry",
+        (v, w) =>
+        {
+            w.Text(1, v.Name);
+            w.Flag(2, v.IsDirectory);
+            w.UInt(3, v.Id);
+            w.Part(4, FileImport.Codec, v.Properties);
+            w.UInt(5, v.Size);
+            w.Text(6, v.Link);
+            w.UInt(7, v.Special.Type);
+            w.UInt(8, v.Special.Device);
+            w.Flag(9, v.IsShared);
+        },
+        r => new TreeEntry(r.Text(1), r.Flag(2), r.UInt(3), r.Part(4, FileImport.Codec))
+        {
+            Size = r.UInt(5),
+            Link = r.Text(6),
+            Special = new(r.UInt32(7), r.UInt32(8)),
+            IsShared = r.Flag(9),
+        }
+    );
+
+    public ulong Size { get; init; }
+
+    /// <summary>Of a symbolic link.</summary>
+    public string Link { get; init; } = "";
+
+    public SpecialFile Special { get; init; }
+
+    /// <summary>The file has several names.</summary>
+    public bool IsShared { get; init; }
+
+    public string Key => Properties.MirrorKey;
+
+    /// <summary>About what it takes in a message.</summary>
+    public int Bytes => 400 + (3 * (Link.Length + Properties.Attributes.Sum(one => one.Key.Length + one.Value.Length)));
+
+    public static TreeEntry Of(string name, FileRecord file, bool isShared) =>
+        new(
+            name,
+            IsDirectory: false,
+            file.Id.Value,
+            PropertiesOf(file.Owner, file.Mode | file.SetIds, file.Times, file.Attributes, MirrorKeys.Of(file))
+        )
+        {
+            Size = file.Content.Size,
+            Link = file.Link,
+            Special = file.Special,
+            IsShared = isShared,
+        };
+
+    public static TreeEntry Of(string name, DirectoryRecord directory, string store) =>
+        new(
+            name,
+            IsDirectory: true,
+            directory.Id.Value,
+            PropertiesOf(
+                directory.Owner,
+                directory.Mode | (directory.SetIds << DirectorySetIdShift),
+                directory.Times,
+                directory.Attributes,
+                MirrorKeys.Of(directory, store)
+            )
+        );
+
+    public bool HasPropertiesOf(TreeEntry other) =>
+        Properties with { Attributes = other.Properties.Attributes } == other.Properties
+        && Properties.Attributes.SequenceEqual(other.Properties.Attributes);
+
+    private static FileImport PropertiesOf(
+        Owner owner,
+        uint mode,
+        Times times,
+        ImmutableSortedDictionary<string, string> attributes,
+        string key
+    ) => new(owner, mode, times.Modified, MirroredAttributes.In(attributes)) { MirrorKey = key };
+}

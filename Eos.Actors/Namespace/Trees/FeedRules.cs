@@ -1,0 +1,195 @@
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// What a decision has changed for users: the difference between the names that its events touch, before and after
+/// it. As in the audit log, unfinished uploads say nothing. Nor do versions, replicas, locks and totals.
+/// </summary>
+internal static class FeedRules
+{
+    public static List<FeedRow> Changes(DirectoryState before, Decision decision, DirectoryState after, Instant now)
+    {
+        // An exchange that has taken an entry away may still be aborted.
+        if (
+            before.Self is not { } self
+            || after.Self is not { Tree.Value: > 0 } changed
+            || decision.Events is [MovePrepared, ..]
+        )
+            return [];
+        var names = decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct().ToList();
+        var shared = names.Where(name => EntryRoles.OfName(name) == EntryRole.HardLinkTarget).ToList();
+        var links = shared
+            .Select(after.Entries.Find)
+            .OfType<FileEntry>()
+            .SelectMany(file => SharedNames.Of(file.File).Here);
+        var pairs = names
+            .Union(links)
+            .Where(name => EntryRoles.OfName(name).HasKey())
+            .Select(name => (Name: name, Old: Show(before, name), New: Show(after, name)))
+            .ToList();
+
+        List<FeedRow?> rows =
+        [
+            .. pairs.Select(pair => OfLeaving(pair.Name, pair.Old, pair.New)),
+            .. pairs.Select(pair => OfComing(pair.Name, pair.Old, pair.New)),
+            .. decision.Events.Select(OfNewNameElsewhere),
+            .. shared.Select(OfLinksElsewhere),
+            OfSelf(),
+        ];
+        return [.. rows.OfType<FeedRow>()];
+
+        FeedRow? OfLeaving(string name, DirectoryEntry? old, DirectoryEntry? entry)
+        {
+            if (old is null || (entry is not null && IsSame(old, entry)))
+                return null;
+            if (
+                decision.Events.OfType<EntryMoved>().FirstOrDefault(moved => moved.Name == name) is { } left
+                && EntryRoles.OfName(left.NewName).HasKey()
+            )
+                return RowOf(ChangeKind.Renamed, new(left.Target, left.NewName), old, now) with
+                {
+                    From = new(self.Id, name),
+                };
+            var isRenamed = pairs.Exists(other => other.Name != name && HasTaken(other, old));
+            return isRenamed || (entry is not null && old is FileEntry == entry is FileEntry)
+                ? null
+                : RowOf(ChangeKind.Removed, new(self.Id, name), old, now);
+        }
+
+        FeedRow? OfComing(string name, DirectoryEntry? old, DirectoryEntry? entry)
+        {
+            if (entry is null)
+                return null;
+            var at = new TreeName(self.Id, name);
+            if (old is not null && IsSame(old, entry))
+                return Compare(old, entry) is { } kind ? RowOf(kind, at, entry, now) : null;
+            if (
+                pairs
+                    .Find(other =>
+                        other.Old is { } was && IsSame(was, entry) && !(other.New is { } stays && IsSame(stays, entry))
+                    )
+                    .Name is
+                { } from
+            )
+                return RowOf(ChangeKind.Renamed, at, entry, now) with { From = new(self.Id, from) };
+            var row = RowOf(
+                old is FileEntry && entry is FileEntry ? ChangeKind.Written : ChangeKind.Created,
+                at,
+                entry,
+                now
+            );
+            return decision.Events.OfType<MoveFinished>().Any(moved => moved.Name == name)
+                ? row with
+                {
+                    From = new(before.Prepared.GetValueOrDefault(name)?.Source ?? default, ""),
+                    IsSecondHalf = true,
+                }
+                : row;
+        }
+
+        FeedRow? OfNewNameElsewhere(IEvent e) =>
+            e switch
+            {
+                HardLinkProtocol.LinkSent x => RowOf(
+                    ChangeKind.Created,
+                    new(x.Target, x.NewName),
+                    after.Entries.Find(x.Link.Link) ?? new FileEntry("", x.Link),
+                    now
+                ),
+                EntryMoved x when !EntryRoles.OfName(x.Name).HasKey() && EntryRoles.OfName(x.NewName).HasKey() => RowOf(
+                    ChangeKind.Created,
+                    new(x.Target, x.NewName),
+                    before.Entries.Find(x.Name)!,
+                    now
+                ),
+                _ => null,
+            };
+
+        FeedRow? OfLinksElsewhere(string hidden) =>
+            before.Entries.Find(hidden) is { } old
+            && after.Entries.Find(hidden) is FileEntry file
+            && SharedNames.HasAway(file.File)
+            && Compare(old, file) is { } kind
+                ? RowOf(kind, new(self.Id, hidden), file, now) with
+                {
+                    Links = [.. SharedNames.Of(file.File).Away.Select(link => link.Value)],
+                }
+                : null;
+
+        FeedRow? OfSelf()
+        {
+            var isChanged =
+                (self.Owner, self.Mode, self.SetIds) != (changed.Owner, changed.Mode, changed.SetIds)
+                || !MirroredAttributes.AreEqual(self.Attributes, changed.Attributes)
+                || (
+                    self.Times.Modified != changed.Times.Modified
+                    && decision.Events.Any(e => e is PosixProtocol.TimesSet or TreeProtocol.DirectoryCopied)
+                );
+            var hasArrived = decision.Events.Any(e => e is TreeProtocol.TreeMarked { IsArrival: true });
+            return hasArrived || isChanged
+                ? new(
+                    hasArrived ? ChangeKind.Arrived : ChangeKind.Changed,
+                    new(self.Id, ""),
+                    IsDirectory: true,
+                    self.Id.Value,
+                    now
+                )
+                : null;
+        }
+    }
+
+    private static bool HasTaken((string Name, DirectoryEntry? Old, DirectoryEntry? New) other, DirectoryEntry entry) =>
+        other.New is { } taken && IsSame(taken, entry) && !(other.Old is { } had && IsSame(had, entry));
+
+    /// <summary>A hard link is its file, if that lies in the same directory.</summary>
+    private static DirectoryEntry? Show(DirectoryState s, string name) =>
+        s.Entries.Find(name) is var entry && entry is FileEntry { File: { IsHardLink: true } link }
+            ? s.Entries.Find(link.Link) ?? entry
+            : entry;
+
+    /// <summary>A link to a file elsewhere stays the same when the file comes here, or goes.</summary>
+    private static bool IsSame(DirectoryEntry one, DirectoryEntry other) =>
+        (one, other) switch
+        {
+            (ChildEntry x, ChildEntry y) => x.Id == y.Id,
+            (FileEntry x, FileEntry y) => x.File.IsHardLink || y.File.IsHardLink
+                ? HiddenNameOf(x.File) == HiddenNameOf(y.File)
+                : x.File.Inode == y.File.Inode,
+            _ => false,
+        };
+
+    private static string HiddenNameOf(FileRecord file) => file.IsHardLink ? file.Link : HiddenNames.SharedOf(file);
+
+    /// <returns>Null: users see no difference. A directory has rows of its own.</returns>
+    private static ChangeKind? Compare(DirectoryEntry old, DirectoryEntry entry)
+    {
+        if (
+            old is not FileEntry { File: { IsHardLink: false } x }
+            || entry is not FileEntry { File: { IsHardLink: false } y }
+        )
+            return null;
+        if (
+            (x.Id, x.Content.Size, x.Content.Generation, x.Link) != (y.Id, y.Content.Size, y.Content.Generation, y.Link)
+        )
+            return ChangeKind.Written;
+        return
+            (x.Owner, x.Mode, x.SetIds, x.Times.Modified) != (y.Owner, y.Mode, y.SetIds, y.Times.Modified)
+            || Math.Max(1, SharedNames.CountIn(x)) != Math.Max(1, SharedNames.CountIn(y))
+            || !MirroredAttributes.AreEqual(x.Attributes, y.Attributes)
+            ? ChangeKind.Changed
+            : null;
+    }
+
+    private static FeedRow RowOf(ChangeKind kind, TreeName at, DirectoryEntry entry, Instant now) =>
+        entry is FileEntry { File: var file }
+            ? new(kind, at, IsDirectory: false, file.Id.Value, now)
+            {
+                Size = file.Content.Size,
+                Generation = file.Content.Generation,
+                ETag = file.Attributes.GetValueOrDefault(ObjectAttributes.ETag, ""),
+            }
+            : new(kind, at, IsDirectory: true, ((ChildEntry)entry).Id.Value, now);
+}

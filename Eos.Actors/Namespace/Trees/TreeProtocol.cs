@@ -1,0 +1,109 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+using static Eos.Namespace.DirectoryStore;
+using static Eos.Namespace.DirectoryWire;
+
+namespace Eos.Namespace;
+
+/// <summary>What directories do for trees and mirrors.</summary>
+internal static class TreeProtocol
+{
+    /// <summary>
+    /// From now on the directory's changes go to this feed, and so do those of its new sub-directories.
+    /// </summary>
+    /// <param name="Tree">0: to none.</param>
+    /// <param name="IsArrival">The feed is being read, and its readers must list the directory.</param>
+    public sealed record MarkTree(DirectoryId Directory, Call Call, DirectoryId Tree, bool IsArrival) : IWholeCommand
+    {
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            directory.Self!.Tree == Tree
+                ? Decision.Answer(this.Done())
+                : Decision.Accept(new TreeMarked(this.StampAt(facts), Tree, IsArrival), this.Done());
+    }
+
+    /// <summary>
+    /// Gives an entry the properties of its original. A file without bytes is created if the name is free.
+    /// </summary>
+    /// <param name="Original">With an empty name: of the directory itself.</param>
+    public sealed record CopyEntry(
+        DirectoryId Directory,
+        Call Call,
+        TreeEntry Original,
+        FileId NewFile,
+        LayoutId Layout
+    ) : INamedCommand
+    {
+        public string Name => Original.Name;
+
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => MirrorRules.Copy(directory, this, facts);
+    }
+
+    public sealed record TreeMarked(Stamp Stamp, DirectoryId Tree, bool IsArrival) : IDoneEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory with
+            {
+                Self = directory.Self! with { Tree = Tree },
+            };
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+    }
+
+    public sealed record DirectoryCopied(Stamp Stamp, FileImport Properties) : IDoneEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory with
+            {
+                Self = MirrorRules.Apply(directory.Self!, Properties).ChangedAt(Stamp.At),
+            };
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+    }
+
+    public static IEnumerable<Manifest> Manifests =>
+        [
+            Command<MarkTree>(
+                "dir.mark-tree",
+                (m, w) =>
+                {
+                    w.UInt(3, m.Tree.Value);
+                    w.Flag(4, m.IsArrival);
+                },
+                r => new MarkTree(To(r), CallOf(r), new DirectoryId(r.UInt(3)), r.Flag(4))
+            ),
+            Command<CopyEntry>(
+                "dir.copy-entry",
+                (m, w) =>
+                {
+                    w.Part(3, TreeEntry.Codec, m.Original);
+                    w.UInt(4, m.NewFile.Value);
+                    w.UInt(5, m.Layout.Value);
+                },
+                r => new CopyEntry(
+                    To(r),
+                    CallOf(r),
+                    r.Part(3, TreeEntry.Codec),
+                    new FileId(r.UInt(4)),
+                    new LayoutId(r.UInt32(5))
+                )
+            ),
+            Event<TreeMarked>(
+                "dir.e.tree-marked",
+                (m, w) =>
+                {
+                    w.UInt(2, m.Tree.Value);
+                    w.Flag(3, m.IsArrival);
+                },
+                r => new TreeMarked(At(r), new DirectoryId(r.UInt(2)), r.Flag(3))
+            ),
+            Event<DirectoryCopied>(
+                "dir.e.directory-copied",
+                (m, w) => w.Part(2, FileImport.Codec, m.Properties),
+                r => new DirectoryCopied(At(r), r.Part(2, FileImport.Codec))
+            ),
+        ];
+}

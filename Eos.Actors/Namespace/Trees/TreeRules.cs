@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Kv;
+using static Eos.Kv.SystemProtocol;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// What a directory in a tree stores beside its events, and what it refuses while the tree is read-only.
+/// </summary>
+internal static class TreeRules
+{
+    /// <summary>The application of root as which a mirror changes its tree.</summary>
+    public const string MirrorApp = "eos-mirror";
+
+    public static bool IsMirror(Caller caller) => caller is { IsRoot: true, App: MirrorApp };
+
+    /// <summary>The tree of a new directory. Those with versions or parts of uploads lie in none.</summary>
+    public static DirectoryId Inherited(DirectoryRecord parent, string name) =>
+        EntryRoles.OfName(name).HasKey() ? parent.Tree : default;
+
+    /// <summary>The rows that travel with the last event of a decision.</summary>
+    public static ImmutableArray<IndexOp> RowsFor(
+        DirectoryState before,
+        object message,
+        Decision decision,
+        DirectoryState after,
+        Instant now
+    )
+    {
+        if (
+            after.Self is not { Tree: { Value: > 0 } tree }
+            || FeedRules.Changes(before, decision, after, now) is not [_, ..] changes
+        )
+            return [];
+        var author = AuthorOf(before, message, decision);
+        return
+        [
+            .. changes.Select(row => new IndexOp(
+                Feeds.Index,
+                Feeds.Key(tree),
+                IndexChange.Set,
+                FeedRow.Codec.Encode(row),
+                author
+            )),
+            .. from row in changes
+            where HasLeft(row)
+            let place = TreeName.Codec.Encode(row.From ?? row.At)
+            select new IndexOp(Feeds.Index, Feeds.Place(tree, new(row.Id)), IndexChange.Set, place, 0),
+        ];
+    }
+
+    /// <summary>The row is of a directory that may have no place in the tree any more.</summary>
+    public static bool HasLeft(FeedRow row) =>
+        row.IsDirectory
+        && (
+            row.Kind == ChangeKind.Removed
+            || (row.Kind == ChangeKind.Renamed && row.From?.Directory != row.At.Directory)
+        );
+
+    /// <summary>The decision, or its refusal if it would change a tree that its author may not change.</summary>
+    public static Decision Guard(
+        DirectoryState s,
+        object message,
+        Decision decision,
+        Func<Views.ViewState> view,
+        Facts facts
+    )
+    {
+        if (
+            s.Self is not { Tree.Value: > 0 } self
+            || decision.Events.IsEmpty
+            || view().Configuration.Trees.GetValueOrDefault(self.Tree) is not { State: var state }
+            || Feeds.Allows(state, AuthorOf(s, message, decision))
+        )
+            return decision;
+        var leadsToChange =
+            message is Seal or OpenFile or OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
+            || (message is PrepareMove move && EntryRoles.OfName(move.Name).HasKey());
+        if (
+            !leadsToChange
+            && FeedRules.Changes(s, decision, decision.Events.Aggregate(s, (next, e) => next.Apply(e)), facts.Now) is []
+        )
+            return decision;
+
+        var refusal = new Refusal(
+            Errno.ReadOnly,
+            state switch
+            {
+                TreeState.Following => "the tree is a mirror",
+                TreeState.Demoted => "the tree is demoted",
+                _ => "the tree is no mirror any more",
+            }
+        );
+        return message switch
+        {
+            CommitMove or HardLinkProtocol.CommitLink => MoveRules.Abort((IMove)message, refusal, facts),
+            FstProtocol.CommitFile c => Decision.Answer(new FstProtocol.CommitRefused(c.Op, refusal.Why, refusal.Text)),
+            _ => ((ICommand)message).Refuse(refusal),
+        };
+    }
+
+    /// <returns>0: the message completes a change that was allowed, or is none of a user.</returns>
+    private static long AuthorOf(DirectoryState s, object message, Decision decision) =>
+        message switch
+        {
+            FinishMove
+            or Adopt
+            or Begin
+            or TreeProtocol.MarkTree
+            or HardLinkProtocol.ForgetLink
+            or HardLinkProtocol.ClaimName => 0,
+            ICommand c => IsMirror(c.Call.Caller) ? Feeds.ByMirror : Feeds.ByUser,
+            FstProtocol.CommitFile c => (
+                s.Opens.GetValueOrDefault(c.Open) ?? decision.Events.OfType<OpenStored>().FirstOrDefault()?.Open
+            )
+                is { Plan.Import.MirrorKey.Length: > 0 }
+                ? Feeds.ByMirror
+                : Feeds.ByUser,
+            _ => 0,
+        };
+}

@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Api.FeedProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Describes entries by the ids of their directories, as root.</summary>
+/// <param name="tree">Directories elsewhere count as gone. Null: all are described.</param>
+internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
+{
+    private const int MaxBytes = 2 << 20;
+
+    private static readonly Description Gone = new(null, Errno.NoEntry, "the directory is gone");
+
+    public async Task<Described> DescribeAsync(OpId op, ImmutableArray<TreeName> names) =>
+        new(op, await FitAsync(names, DescribeAsync), "");
+
+    /// <summary>The page after a name. Of a directory that is gone it has one description, with ENOENT.</summary>
+    public async Task<Described> ListAsync(OpId op, TreeName after)
+    {
+        if (
+            await ReadAsync(
+                after.Directory,
+                new DirectoryProtocol.ReadPage(after.Directory, Facts.NewOp(), after.Name, MaxNames)
+            )
+                is not DirectoryProtocol.Page page
+            || !await IsInTreeAsync(page.Self)
+        )
+            return new(op, [Gone], "");
+        var entries = page.Entries.RemoveAll(entry => !EntryRoles.OfName(entry.Name).HasKey());
+        var described = await FitAsync(entries, entry => DescribeAsync(page.Directory, entry));
+        var next =
+            described.Length < entries.Length ? entries[described.Length - 1].Name
+            : page.More ? page.Entries[^1].Name
+            : "";
+        return new(op, described.RemoveAll(one => one is { Entry: null, Why: Errno.None }), next);
+    }
+
+    /// <summary>The first ones that fit into a message, and at least one.</summary>
+    private async Task<ImmutableArray<Description>> FitAsync<T>(
+        ImmutableArray<T> items,
+        Func<T, Task<Description>> describe
+    )
+    {
+        var (all, room) = (new List<Description>(), MaxBytes);
+        foreach (var some in items.Chunk(Facts.Settings.WalkWidth).TakeWhile(_ => room > 0))
+        {
+            foreach (var one in (await Task.WhenAll(some.Select(describe))).TakeWhile(_ => room > 0))
+            {
+                all.Add(one);
+                room -= one.Entry?.Bytes ?? 0;
+            }
+        }
+
+        return [.. all];
+    }
+
+    /// <summary>A directory that nobody has used yet is begun by what its parent says.</summary>
+    private async Task<DirectoryProtocol.IReply?> ReadAsync(DirectoryId directory, IForDirectory query)
+    {
+        var reply = await AskAsync(query);
+        if (
+            reply is not DirectoryProtocol.Unborn
+            || await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot
+            || await AskAsync(Lookup(spot.Directory, spot.Name))
+                is not DirectoryProtocol.Found { Entry: ChildEntry child }
+        )
+            return reply;
+        Learn(spot.Directory, child);
+        return await AskAsync(query);
+    }
+
+    private async Task<Description> DescribeAsync(TreeName name)
+    {
+        if (
+            await ReadAsync(name.Directory, Lookup(name.Directory, name.Name)) is not DirectoryProtocol.Found found
+            || !await IsInTreeAsync(found.Self)
+        )
+            return Gone;
+        return name.Name.Length == 0 ? Describe("", found.Self)
+            : found.Entry is { } entry && EntryRoles.OfName(name.Name).HasKey()
+                ? await DescribeAsync(name.Directory, entry)
+            : new(null);
+    }
+
+    private async Task<Description> DescribeAsync(DirectoryId directory, DirectoryEntry entry)
+    {
+        if (entry is ChildEntry child)
+            return Describe(
+                entry.Name,
+                (await AskAsync(Lookup(child.Id, "")) as DirectoryProtocol.Found)?.Self ?? child.Seed
+            );
+        return await Shared.ShowAsync(directory, entry) switch
+        {
+            null => new(null),
+            FileEntry { File: { IsHardLink: false } file } => new(
+                TreeEntry.Of(entry.Name, file, SharedNames.CountIn(file) > 1)
+            ),
+            _ => new(null, Errno.TryAgain, $"the file of the hard link '{entry.Name}' is not found"),
+        };
+    }
+
+    /// <summary>With the rules that it takes from another directory, which the other site does not have.</summary>
+    private Description Describe(string name, DirectoryRecord directory) =>
+        new(
+            TreeEntry.Of(
+                name,
+                directory with
+                {
+                    Attributes = AttributeRules.Effective(Caller, directory),
+                },
+                Facts.Roster()?.Store ?? ""
+            )
+        );
+
+    /// <summary>A directory that has just arrived may have no mark yet.</summary>
+    private async Task<bool> IsInTreeAsync(DirectoryRecord? directory)
+    {
+        for (
+            var depth = 0;
+            tree is not null && directory is { Tree.Value: 0, Parent.Value: > 0 } && depth < EosPath.MaxPath;
+            depth++
+        )
+            directory = (await AskAsync(Lookup(directory.Parent, "")) as DirectoryProtocol.Found)?.Self;
+        return tree is null || directory?.Tree == tree;
+    }
+}
+
+/// <summary>Describes the entries of a tree to its mirror.</summary>
+internal sealed class DescribeOperation(Describe request, Identity.VirtualIdentity who, OperationFacts facts)
+    : FeedOperation(request, who, facts)
+{
+    protected override async Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree)
+    {
+        if (directory.Id != directory.Tree || tree.IsOpen)
+            return Refuse(Errno.Invalid, $"{request.Path}: is not the top of a tree: see 'eos tree add'");
+        if (request.Names.Length is 0 or > MaxNames)
+            return Refuse(Errno.Invalid, $"a request has 1 to {MaxNames} names");
+        var describer = new EntryDescriber(directory.Tree, Facts, Context);
+        return await (
+            request.IsListing ? describer.ListAsync(Op, request.Names[0]) : describer.DescribeAsync(Op, request.Names)
+        );
+    }
+}

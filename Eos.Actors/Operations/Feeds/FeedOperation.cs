@@ -1,0 +1,40 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>A request about all that lies below a directory of a tree, whatever the permissions there.</summary>
+internal abstract class FeedOperation(IPathRequest request, VirtualIdentity who, OperationFacts facts)
+    : Operation(request.Head, who, facts)
+{
+    protected string Store => Facts.Roster()?.Store ?? "";
+
+    protected sealed override async Task<IFinal> RunAsync()
+    {
+        var (path, end) = await ParseAsync(request.Path);
+        (var found, end) = end is null ? await FindAsync(path, follow: true) : new(end);
+        if (end is not null)
+            return end;
+        if (found is not FoundDirectory { Record: var directory })
+            return Refuse(Errno.NotADirectory, $"{path}: is not a directory");
+        if (
+            !Caller.IsRoot
+            && (
+                Caller.Token is not { Tree: true, Issuer: null, DirectoryOwner: null }
+                || (Limits.Open(found.Path) ?? AccessRules.Check(Caller, directory, Intent.Read)) is not null
+            )
+        )
+            return Refuse(Errno.AccessDenied, $"{path}: needs root, or a token from 'eos token --tree --owner root'");
+        return Facts.View().Configuration.Trees.GetValueOrDefault(directory.Tree) switch
+        {
+            null or { IsEnding: true } => Refuse(Errno.NotSupported, $"{path}: lies in no tree: see 'eos tree add'"),
+            { IsReady: false } => Refuse(Errno.TryAgain, $"{path}: its tree is not ready yet"),
+            var tree => await RunAsync(directory, tree),
+        };
+    }
+
+    protected abstract Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree);
+}

@@ -1,0 +1,169 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Namespace;
+using static Eos.Api.FeedProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Reads a page of a feed, and gives its changes the paths that their directories have now.</summary>
+internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity who, OperationFacts facts)
+    : FeedOperation(request, who, facts)
+{
+    /// <summary>Characters of paths in a page, so that it fits into a message.</summary>
+    private const int MaxText = 200_000;
+
+    private readonly Dictionary<DirectoryId, string?> _paths = [];
+
+    protected override async Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree)
+    {
+        var (id, pause) = (directory.Tree, Facts.DeletionPause);
+        if (pause.IsStarting)
+            return new Unknown(Op, "the node is starting");
+        var store = $"{Store} {pause.Restores}";
+        var feed = MirrorKeys.Digest($"{store} {id} {tree.Number}")[..12];
+        var last = await Context.ReadRowsAsync(Feeds.Index, Feeds.Key(id), default, 1)
+            is { Rows: [{ Key.Length: sizeof(ulong) } head] }
+            ? Keys.Number(head.Value.Span)
+            : 0;
+        var (since, end) = ParseCursor(feed, last);
+        if (end is not null)
+            return end;
+
+        var rows =
+            since == last
+                ? []
+                : (
+                    await Context.ReadRowsAsync(Feeds.Index, Feeds.Changes(id), Feeds.Change(id, since), MaxNames)
+                )!.Rows;
+        if (request.Since == Oldest)
+            since = rows is [var oldest, ..] ? Feeds.NumberOf(oldest) - 1 : last;
+        if (since < last && (rows.IsEmpty || Feeds.NumberOf(rows[0]) != since + 1))
+            return Stale();
+
+        _paths[directory.Id] = request.Path.TrimEnd('/');
+        var (changes, named, room) = (new List<TreeChange>(), new List<FeedRow>(), MaxText);
+        foreach (var stored in rows.TakeWhile(_ => room > 0))
+        {
+            var cursor = $"{feed}-{++since}";
+            foreach (var row in await ExpandAsync(FeedRow.Codec.Decode(stored.Value)))
+            {
+                var change = request.WantsRows ? null : await ToChangeAsync(id, row, cursor);
+                changes.AddRange(change is null ? [] : [change]);
+                named.AddRange(request.WantsRows ? [row] : []);
+                room -= 100 + row.At.Name.Length + (change?.Path.Length + change?.From.Length ?? 0);
+            }
+        }
+
+        return new Changes(Op, new ChangePage([.. changes], $"{feed}-{since}", since < last), id, store)
+        {
+            Rows = [.. named],
+            Term = tree.State == TreeState.Following ? 0 : tree.Term,
+            IsDemoted =
+                tree.State == TreeState.Demoted
+                && (await TreeRows.ReadAsync<KeeperStatus>(Context, id, TreeRows.Keeper))?.Cursor == last,
+        };
+    }
+
+    private Refused Stale() =>
+        Refuse(
+            Errno.Stale,
+            $"{request.Path}: the feed does not have all changes since that cursor: take a new one, and walk the tree"
+        );
+
+    private Result<ulong> ParseCursor(string feed, ulong last)
+    {
+        if (request.Since is "" or Oldest)
+            return request.Since == Oldest ? 0 : last;
+        if (
+            request.Since.Split('-') is not [{ Length: 12 } of, var text]
+            || !ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        )
+            return Refuse(Errno.Invalid, $"'{request.Since}' is no cursor");
+        return of == feed && number <= last ? number : Stale();
+    }
+
+    /// <summary>A row of a hidden file stands for its names in other directories.</summary>
+    private async Task<ImmutableArray<FeedRow>> ExpandAsync(FeedRow row)
+    {
+        var spots = await Task.WhenAll(
+            row.Links.Select(link => ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(new FileId(link))))
+        );
+        return row.Links.IsEmpty
+            ? [row]
+            :
+            [
+                .. from spot in spots
+                where spot?.Name.Length > 0
+                select row with
+                {
+                    At = new(spot.Value.Directory, spot.Value.Name),
+                    Links = [],
+                },
+            ];
+    }
+
+    /// <returns>Null: it has happened elsewhere, or another row says it.</returns>
+    private async Task<TreeChange?> ToChangeAsync(DirectoryId tree, FeedRow row, string cursor)
+    {
+        var to = await PathOfAsync(tree, row.At);
+        var from = row.From is { } old ? await PathOfAsync(tree, old) : null;
+        if ((to ?? from) is not { } path || (row.IsSecondHalf && from is not null))
+            return null;
+        var kind =
+            row.From is null || (from is not null && to is not null) ? row.Kind
+            : to is null ? ChangeKind.Removed
+            : row.IsDirectory ? ChangeKind.Arrived
+            : row.IsSecondHalf ? row.Kind
+            : ChangeKind.Created;
+        return new TreeChange(
+            cursor,
+            kind,
+            path.Length == 0 ? "/" : path,
+            row.IsDirectory,
+            row.Id,
+            row.Size,
+            row.Time.ToDateTimeOffset()
+        )
+        {
+            From = kind == ChangeKind.Renamed ? from! : "",
+            Generation = row.Generation,
+            ETag = row.ETag,
+        };
+    }
+
+    private async Task<string?> PathOfAsync(DirectoryId tree, TreeName name) =>
+        await PathOfAsync(tree, name.Directory) is not { } above ? null
+        : name.Name.Length == 0 ? above
+        : EntryRoles.OfName(name.Name).HasKey() ? $"{above}/{EntryRoles.VisibleName(name.Name)}"
+        : null;
+
+    /// <returns>Null: it does not lie below the requested directory, and has not when it left the tree.</returns>
+    private async Task<string?> PathOfAsync(DirectoryId tree, DirectoryId directory)
+    {
+        if (!_paths.TryAdd(directory, null) || directory == tree)
+            return _paths[directory];
+        if (
+            await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
+            && await PathOfAsync(tree, new TreeName(spot.Directory, spot.Name)) is { } path
+        )
+            return _paths[directory] = path;
+        return _paths[directory] =
+            await Context.ReadRowsAsync(Feeds.Index, Feeds.Place(tree, directory), default, 1) is { Rows: [var place] }
+            && !await IsInTreeAsync(tree, directory)
+                ? await PathOfAsync(tree, TreeName.Codec.Decode(place.Value))
+                : null;
+    }
+
+    /// <summary>A directory that has moved to another part of the tree must not be shown at its old place.</summary>
+    private async Task<bool> IsInTreeAsync(DirectoryId tree, DirectoryId? directory)
+    {
+        for (var depth = 0; directory is { } at && at != tree && depth < EosPath.MaxPath; depth++)
+            directory = (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(at)))?.Directory;
+        return directory == tree;
+    }
+}

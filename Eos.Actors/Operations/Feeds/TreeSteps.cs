@@ -1,0 +1,241 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Akka.Actor;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>The result of a step. Never leaves the process.</summary>
+internal sealed record StepDone(OpId Op, object? Value) : IFinal, INoSerializationVerificationNeeded;
+
+/// <summary>A page of a directory that was marked.</summary>
+/// <param name="Links">The hidden files of its hard links that lie in other directories.</param>
+/// <param name="Next">The name after which it goes on. Empty: that was all.</param>
+internal sealed record MarkedPage(ImmutableArray<ChildEntry> Children, ImmutableArray<string> Links, string Next);
+
+/// <summary>
+/// What the master's services do in trees, by the ids of directories. No workflow, version or recycle bin comes of
+/// it. One operation runs one step, which throws its refusal.
+/// </summary>
+internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, OperationFacts facts)
+    : Operation(head, Mirror, facts)
+{
+    /// <summary>Of what a mirror has set aside: where it was.</summary>
+    public const string PathKey = "sys.mirror.path";
+
+    private const int MaxKeptName = 50;
+
+    private static readonly VirtualIdentity Mirror = new(
+        Caller.Root with
+        {
+            App = TreeRules.MirrorApp,
+        },
+        "root",
+        "localhost",
+        Proof.ClusterKey
+    );
+
+    public EntryDescriber Describer => new(null, Facts, Context);
+
+    /// <returns>Null: it is gone.</returns>
+    public async Task<DirectoryRecord?> FindAsync(DirectoryId directory)
+    {
+        await Describer.DescribeAsync(Op, [new(directory, "")]);
+        return (await AskAsync(Lookup(directory, "")) as DirectoryProtocol.Found)?.Self;
+    }
+
+    public async Task<string> PathOfAsync(TreeName name) =>
+        $"{await AscendAsync(name.Directory, []) ?? EosPath.Root}/{name.Name}".TrimEnd('/');
+
+    /// <summary>The tree that a directory belongs to by its place.</summary>
+    public async Task<DirectoryId> TreeByPlaceAsync(DirectoryId directory) =>
+        await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
+        && await FindAsync(spot.Directory) is { } parent
+            ? TreeRules.Inherited(parent, spot.Name)
+            : default;
+
+    public async Task<DirectoryId?> TreeOfHiddenFileAsync(DirectoryId near, string hidden) =>
+        await Shared.FindAsync(near, hidden) is { } home ? (await FindAsync(home.Directory))?.Tree : null;
+
+    /// <summary>
+    /// The directory is marked before its first page is read, so new sub-directories inherit the mark.
+    /// </summary>
+    public async Task<MarkedPage> MarkAsync(TreeName after, DirectoryId tree, bool isArrival)
+    {
+        var directory = after.Directory;
+        if (after.Name.Length == 0 && await FindAsync(directory) is not null)
+        {
+            await ChangeWithOwnIdAsync(call => new TreeProtocol.MarkTree(directory, call, tree, isArrival));
+            Facts.Cache.Forget(directory);
+        }
+
+        if (
+            await AskAsync(new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), after.Name, EntryPages.MaxEntries))
+            is not DirectoryProtocol.Page page
+        )
+            return new([], [], "");
+        var links = page
+            .Entries.OfType<FileEntry>()
+            .Where(entry => entry.File.IsHardLink)
+            .Select(entry => entry.File.Link);
+        return new(
+            [.. page.Entries.OfType<ChildEntry>().Where(child => EntryRoles.OfName(child.Name).HasKey())],
+            [.. links.Distinct().Except(page.Entries.Select(entry => entry.Name))],
+            page.More ? page.Entries[^1].Name : ""
+        );
+    }
+
+    /// <summary>It gets the attributes of this site from its parent.</summary>
+    public async Task<DirectoryId> MakeDirectoryAsync(DirectoryId parent, TreeEntry original)
+    {
+        var above = await FindAsync(parent) ?? throw new EosException(Errno.NoEntry, "its directory is gone");
+        var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
+        var inherited = AttributeRules
+            .Inherited(above with { Mode = Permission.Inherit }, original.Name)
+            .Remove(PathKey);
+        var seed = MirrorRules.Apply(
+            new DirectoryRecord(id, parent, default, 0, Times.At(Facts.Now), inherited),
+            original.Properties
+        );
+        await ChangeAsync(call => new DirectoryProtocol.MakeChild(parent, call, original.Name, id, null)
+        {
+            Template = seed,
+        });
+        await ChangeAsync(call => new DirectoryProtocol.Begin(
+            id,
+            call,
+            seed with
+            {
+                Tree = TreeRules.Inherited(above, original.Name),
+            }
+        ));
+        return id;
+    }
+
+    /// <inheritdoc cref="TreeProtocol.CopyEntry"/>
+    public async Task<bool> CopyAsync(DirectoryId directory, TreeEntry original)
+    {
+        if (
+            await AskAsync(Lookup(directory, original.Name))
+                is DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } }
+            && await Shared.FindAsync(directory, link.Link) is { } home
+        )
+            (directory, original) = (home.Directory, original with { Name = link.Link });
+        var file = original is { IsDirectory: false, Size: 0 }
+            ? await Context.NextNumberAsync(IdProtocol.Counter.File)
+            : 0;
+        await ChangeAsync(call => new TreeProtocol.CopyEntry(
+            directory,
+            call,
+            original,
+            new(file),
+            Facts.Settings.UsualIn(Facts.View()).Layout
+        ));
+        Facts.Cache.Forget(directory);
+        return true;
+    }
+
+    public async Task<bool> MoveAsync(TreeName from, TreeName to)
+    {
+        var order = new MoveOrder(
+            EosPath.Root.Child(from.Name),
+            from.Directory,
+            from.Name,
+            to.Directory,
+            to.Name,
+            Overwrite: false
+        );
+        return await WithOwnIdAsync(call => MoveEntryAsync(order, call)) is Refused refused
+            ? throw refused.Refusal.ToException()
+            : true;
+    }
+
+    /// <returns>False: there is no such directory with that key.</returns>
+    public async Task<bool> MoveDirectoryAsync(DirectoryId directory, string key, TreeName to) =>
+        await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
+        && await TryMoveAsync(new(spot.Directory, spot.Name), key, to) is not null;
+
+    /// <summary>Its new name begins with its key, by which it is found again, and with the time.</summary>
+    public async Task<bool> SetAsideAsync(TreeName from, TreeEntry entry, DirectoryId aside, string path)
+    {
+        var kept = string.Concat(EntryRoles.VisibleName(entry.Name).EnumerateRunes().Take(MaxKeptName));
+        var number = await Context.NextNumberAsync(IdProtocol.Counter.File);
+        var name = string.Create(CultureInfo.InvariantCulture, $"{entry.Key}.{Facts.Now.Seconds}.{number}.{kept}");
+        await MoveAsync(from, new(aside, name));
+        if (entry is { Link.Length: 0, IsShared: false })
+            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
+                entry.IsDirectory ? new(entry.Id) : aside,
+                call,
+                entry.IsDirectory ? "" : name,
+                NoOptions.Add(PathKey, path),
+                [],
+                OnlyNew: false
+            ));
+        return true;
+    }
+
+    /// <summary>Takes back what was set aside.</summary>
+    /// <returns>Null: nothing there has the key.</returns>
+    public async Task<TreeEntry?> FetchAsync(DirectoryId[] asides, string key, TreeName to)
+    {
+        foreach (var aside in asides)
+        {
+            if (
+                await AskAsync(new DirectoryProtocol.ReadPage(aside, Facts.NewOp(), key, 1))
+                    is DirectoryProtocol.Page { Entries: [{ Name: var name }] }
+                && name.StartsWith(key, StringComparison.Ordinal)
+                && await TryMoveAsync(new(aside, name), key, to) is { } entry
+            )
+                return entry;
+        }
+
+        return null;
+    }
+
+    /// <summary>Gives a staged file its name, in one step. The old file then has the staged name.</summary>
+    public async Task<bool> ExchangeAsync(TreeName staged, string name)
+    {
+        await ChangeAsync(call => new PosixProtocol.Exchange(staged.Directory, call, staged.Name, name));
+        return true;
+    }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        try
+        {
+            return new StepDone(Op, await step(this));
+        }
+        catch (EosException refusal)
+        {
+            return Refuse(refusal.Why, refusal.Message);
+        }
+    }
+
+    private async Task<TreeEntry?> TryMoveAsync(TreeName from, string key, TreeName to) =>
+        (await Describer.DescribeAsync(Op, [from])).Entries[0].Entry is { } entry
+        && entry.Key == key
+        && await MoveAsync(from, to)
+            ? entry with
+            {
+                Name = to.Name,
+            }
+            : null;
+
+    private async Task ChangeAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> command)
+    {
+        var reply = await ChangeWithOwnIdAsync(command);
+        if (reply is DirectoryProtocol.LinkWanted wanted)
+        {
+            await LearnLinkAsync(wanted.Link);
+            reply = await ChangeWithOwnIdAsync(command);
+        }
+
+        if (reply is not (DirectoryProtocol.Done or DirectoryProtocol.ChildMade))
+            throw (reply as DirectoryProtocol.Refused)?.Refusal.ToException()
+                ?? new EosException(Errno.NoEntry, "its directory is gone");
+    }
+}

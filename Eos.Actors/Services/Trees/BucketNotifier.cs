@@ -1,0 +1,164 @@
+using System.Globalization;
+using System.Text.Json;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Workflows;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Sends the changes of a bucket to its webhooks, in order and at least once. No writer waits for it.
+/// </summary>
+internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string name) : ITreeWorker
+{
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(200),
+        MaxIdlePause = TimeSpan.FromSeconds(2),
+        MaxFailurePause = TimeSpan.FromSeconds(30),
+        Timeout = TimeSpan.FromSeconds(10);
+
+    private readonly byte[] _key = TreeRows.Key(bucket, TreeRows.Notifier);
+    private readonly string _path = $"cid:{bucket.Value}";
+    private NotifierStatus? _stored;
+    private TimeSpan _pause = MinPause;
+
+    public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
+    {
+        var status = _stored ??= await parts.ReadAsync<NotifierStatus>(_key) ?? new("");
+        var isIdle = true;
+        try
+        {
+            var record = await parts.RunAsync(steps => steps.FindAsync(bucket), cancel);
+            if (record is null || parts.TreeOf(record.Tree) is not { IsEnding: false })
+                await parts.Client.AdministerAsync("tree", "notify", [_path, record is null ? "" : name], null, cancel);
+            var page = await parts.Client.ReadChangesAsync(_path, status.Cursor, cancel);
+            var rules = record?.Attributes.GetValueOrDefault(ObjectAttributes.Notifications) is { } text
+                ? NotificationRule.Parse(text)
+                : [];
+            foreach (var change in page.Changes)
+            {
+                await SendAsync(change, rules, BucketRules.HasVersioning(record!), cancel);
+                status = status with
+                {
+                    Cursor =
+                        page.Changes.LastOrDefault(one => one.Cursor == change.Cursor) == change
+                            ? change.Cursor
+                            : status.Cursor,
+                };
+            }
+
+            (status, isIdle) = (
+                status with
+                {
+                    Cursor = page.Cursor,
+                    Error = "",
+                    FailingSince = 0,
+                },
+                page.Cursor == _stored.Cursor
+            );
+        }
+        catch (EosException stale) when (stale.Why == Errno.Stale)
+        {
+            status = status with { Cursor = FeedProtocol.Oldest, LostAt = parts.Now.Seconds };
+        }
+        catch (Exception failure)
+            when (failure is EosException or HttpRequestException or OperationCanceledException
+                && !cancel.IsCancellationRequested
+            )
+        {
+            status = status with
+            {
+                Error = failure is OperationCanceledException ? "a webhook does not answer" : failure.Message,
+                FailingSince = status.FailingSince > 0 ? status.FailingSince : parts.Now.Seconds,
+            };
+        }
+
+        if (status != _stored)
+            await parts.WriteAsync(TreeParts.Set(_key, status));
+        _stored = status;
+        var max = status is { Error.Length: > 0, Cursor.Length: > 0 } ? MaxFailurePause : MaxIdlePause;
+        _pause = isIdle ? TimeSpan.FromTicks(Math.Min(max.Ticks, _pause.Ticks * 5 / 4)) : MinPause;
+        return isIdle ? _pause : TimeSpan.Zero;
+    }
+
+    /// <summary>Notifications that are switched on again must not send what happened in between.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (parts.Instance[NotificationSettings.BucketSection, TreeSettings.KeyOf(bucket)] is null)
+            await parts.WriteAsync(TreeParts.Delete(TreeRows.Index, _key));
+    }
+
+    private async Task SendAsync(
+        TreeChange change,
+        List<NotificationRule> rules,
+        bool keepsVersions,
+        CancellationToken cancel
+    )
+    {
+        var created = change.ETag.Contains('-', StringComparison.Ordinal)
+            ? NotificationRule.Completed
+            : NotificationRule.Put;
+        var removed = keepsVersions ? NotificationRule.Marked : NotificationRule.Deleted;
+        (string Name, string Path)[] events = change switch
+        {
+            { IsDirectory: true } => [],
+            { Kind: ChangeKind.Created or ChangeKind.Written } => [(created, change.Path)],
+            { Kind: ChangeKind.Removed } => [(removed, change.Path)],
+            { Kind: ChangeKind.Renamed } when change.From != change.Path =>
+            [
+                (removed, change.From),
+                (created, change.Path),
+            ],
+            _ => [],
+        };
+        foreach (var (kind, path) in events)
+        {
+            var key = path[(_path.Length + 1)..];
+            foreach (var rule in rules.Where(rule => rule.Matches(kind, key)))
+            {
+                // A webhook that the administrator has removed gets nothing, and holds no other up.
+                if (parts.Instance[NotificationSettings.WebhookSection, rule.Webhook] is not { } url)
+                    continue;
+                using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+                limit.CancelAfter(Timeout);
+                await Notices.SendAsync(
+                    new("http", url, 0, "") { Timeout = Timeout },
+                    JsonOf(kind, key, change, rule),
+                    limit.Token
+                );
+            }
+        }
+    }
+
+    /// <summary>In the form of S3's event messages, version 2.1.</summary>
+    private string JsonOf(string kind, string key, TreeChange change, NotificationRule rule)
+    {
+        var number = ulong.Parse(change.Cursor.Split('-')[1], CultureInfo.InvariantCulture);
+        var described = new Dictionary<string, object>
+        {
+            ["key"] = Uri.EscapeDataString(key).Replace("%2F", "/").Replace("%20", "+"),
+            ["sequencer"] = $"{number:X16}",
+        };
+        if (kind is NotificationRule.Put or NotificationRule.Completed)
+            described["size"] = change.Size;
+        if (described.ContainsKey("size") && change.ETag.Length > 0)
+            described["eTag"] = change.ETag.Trim('"');
+        var record = new
+        {
+            eventVersion = "2.1",
+            eventSource = "aws:s3",
+            awsRegion = "",
+            eventTime = change.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
+            eventName = kind,
+            s3 = new
+            {
+                s3SchemaVersion = "1.0",
+                configurationId = rule.Id,
+                bucket = new { name, arn = $"arn:aws:s3:::{name}" },
+                @object = described,
+            },
+        };
+        return JsonSerializer.Serialize(new { Records = new[] { record } });
+    }
+}

@@ -1,0 +1,272 @@
+using System.Globalization;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Api.FeedProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Follows the tree at the other site: it takes a cursor, walks the tree once, and then applies the feed. A tree that
+/// takes writes only watches the other site's term.
+/// </summary>
+internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree, MirrorSettings settings) : ITreeWorker
+{
+    private const uint RootOnly = 0x1c0;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250),
+        IdleInterval = TimeSpan.FromSeconds(1),
+        MaxRetryInterval = TimeSpan.FromMinutes(1),
+        WalkSlice = TimeSpan.FromSeconds(5),
+        ExpiryInterval = TimeSpan.FromHours(1),
+        KeepReplaced = TimeSpan.FromDays(7),
+        VerifyInterval = TimeSpan.FromDays(7);
+
+    private MirrorBook? _book;
+    private MirrorSource? _source;
+    private MirrorFiles? _files;
+    private TimeSpan _retryInterval = IdleInterval;
+    private Instant _retriedAt;
+    private Instant _expiredAt;
+
+    private MirrorBook Book => _book!;
+
+    private MirrorStatus Status => Book.Status;
+
+    private MirrorSource Source =>
+        _source ??= new MirrorSource(
+            settings,
+            parts.Instance[MirrorSettings.TokenSection, TreeSettings.KeyOf(top)] ?? ""
+        );
+
+    private string Directory => MirrorSettings.DirectoryOf(parts.InstanceName, top);
+
+    public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
+    {
+        _book ??= await MirrorBook.OpenAsync(parts, top, settings.Number);
+        try
+        {
+            var pause =
+                settings.IsPaused ? IdleInterval
+                : tree.State == TreeState.Following ? await FollowAsync(cancel)
+                : await WatchAsync(cancel);
+            await Book.SaveAsync();
+            await ExpireAsync(cancel);
+            return pause;
+        }
+        catch (EosException failure)
+        {
+            var notice = _source is { Notice.Length: > 0 } ? _source.Notice : failure.Message;
+            await DisposeAsync();
+            Book.Change(status => status with { IsInSync = false, IsDrained = false });
+            await Book.SaveAsync(notice);
+            return IdleInterval;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        (var source, _source, _files) = (_source, null, null);
+        await (source?.DisposeAsync() ?? default);
+    }
+
+    /// <summary>The other site was promoted by force, so this one must take no more writes.</summary>
+    private async Task<TimeSpan> WatchAsync(CancellationToken cancel)
+    {
+        var term = tree.State == TreeState.Writable ? (await Source.ReadChangesAsync("", cancel)).Term : 0;
+        Book.Change(status => status with { PeerTerm = Math.Max(status.PeerTerm, term) });
+        await Book.SaveAsync();
+        if (term > tree.Term)
+            await parts.ChangeAsync(
+                top,
+                tree.Number,
+                now =>
+                    term > now.Term && now.State == TreeState.Writable ? now with { State = TreeState.Demoted } : now,
+                cancel
+            );
+        return IdleInterval;
+    }
+
+    private async Task<TimeSpan> FollowAsync(CancellationToken cancel)
+    {
+        var askedAt = parts.Now.Seconds;
+        var changes = await ReadChangesAsync(cancel);
+        _files ??= new MirrorFiles(
+            parts,
+            Source,
+            Book,
+            await OpenAsync("replaced", cancel),
+            await OpenAsync("conflicts", cancel)
+        );
+        if (Status.NeedsWalk)
+        {
+            await WalkAsync(changes.Tree, deadline: null, cancel);
+            return TimeSpan.Zero;
+        }
+
+        using (var pass = new MirrorPass(_files, top, isWalk: false, cancel))
+            await pass.LookAsync(changes.Rows.SelectMany(NamesOf).Concat(TakeRetries()));
+        var isInSync = !changes.Page.HasMore && Book.Failures.Count == 0;
+        Book.Change(status =>
+            status with
+            {
+                Cursor = changes.Page.Cursor,
+                IsInSync = isInSync,
+                IsDrained = isInSync && changes.IsDemoted,
+                SyncedAt = isInSync ? askedAt : status.SyncedAt,
+            }
+        );
+        if (changes.Page.HasMore)
+            return TimeSpan.Zero;
+
+        if (
+            Status.Walk == Status.CompleteWalk
+            && (
+                Status.Verifications < settings.Verifications || askedAt - Status.WalkedAt > VerifyInterval.TotalSeconds
+            )
+        )
+            Book.Change(BeginWalk);
+        if (Status.Walk > Status.CompleteWalk)
+            await WalkAsync(changes.Tree, parts.Now + WalkSlice, cancel);
+        return changes.Rows.IsEmpty && Status.Walk == Status.CompleteWalk ? PollInterval : TimeSpan.Zero;
+    }
+
+    private MirrorStatus BeginWalk(MirrorStatus status) =>
+        status with
+        {
+            Walk = status.Walk + 1,
+            Differences = 0,
+            Verifications = settings.Verifications,
+        };
+
+    /// <summary>A kind that a later release adds means to look at its name, as all others do.</summary>
+    private static IEnumerable<TreeName> NamesOf(FeedRow row) =>
+        row switch
+        {
+            { Kind: ChangeKind.Arrived } => [row.At with { Name = MirrorBook.Listing }],
+            { From: { Name.Length: > 0 } from } => [from, row.At],
+            _ => [row.At],
+        };
+
+    private List<TreeName> TakeRetries()
+    {
+        if (Book.Failures.Count == 0)
+            (_retriedAt, _retryInterval) = (parts.Now, IdleInterval);
+        if (parts.Now - _retriedAt < _retryInterval)
+            return [];
+        (_retriedAt, _retryInterval) = (
+            parts.Now,
+            _retryInterval < MaxRetryInterval ? _retryInterval * 1.5 : _retryInterval
+        );
+        return [.. Book.Failures];
+    }
+
+    /// <summary>Without a cursor that the feed can serve, it takes a new one and asks for a walk.</summary>
+    private async Task<Changes> ReadChangesAsync(CancellationToken cancel)
+    {
+        Changes changes;
+        var isStale = false;
+        try
+        {
+            changes = await Source.ReadChangesAsync(Status.Cursor, cancel);
+        }
+        catch (EosException stale) when (stale.Why == Errno.Stale)
+        {
+            (changes, isStale) = (await Source.ReadChangesAsync("", cancel), true);
+        }
+
+        var source = $"{changes.Store} {changes.Tree}";
+        if (Status.Source.Length > 0 && Status.Source != source)
+            throw new EosException(
+                Errno.Stale,
+                "the source was restored or replaced, so this copy may be the better one: "
+                    + "run 'eos mirror promote --force' or 'eos mirror follow'"
+            );
+        Book.Change(status =>
+            status with
+            {
+                Source = source,
+                ContactAt = parts.Now.Seconds,
+                PeerTerm = Math.Max(status.PeerTerm, changes.Term),
+            }
+        );
+        if (isStale || Status.Cursor.Length == 0)
+            Book.Change(status =>
+                (isStale ? BeginWalk(status) : status) with
+                {
+                    Cursor = changes.Page.Cursor,
+                    NeedsWalk = true,
+                    IsInSync = false,
+                    IsDrained = false,
+                }
+            );
+        return changes;
+    }
+
+    /// <param name="deadline">A verification makes room for the feed now and then. Null: nothing is known without
+    /// it.</param>
+    private async Task WalkAsync(DirectoryId source, Instant? deadline, CancellationToken cancel)
+    {
+        // The source checks here that the path is a tree's top, before anything is set aside.
+        await Source.DescribeAsync([new(source, "")], isListing: false, cancel);
+        await Book.SaveAsync();
+        using var pass = new MirrorPass(_files!, top, isWalk: true, cancel) { Deadline = deadline };
+        var walk = pass.WalkAsync(source, top, isKnown: deadline is not null);
+        try
+        {
+            using var progress = new PeriodicTimer(IdleInterval);
+            while (await Task.WhenAny(walk, progress.WaitForNextTickAsync(CancellationToken.None).AsTask()) != walk)
+                await Book.SaveAsync();
+        }
+        finally
+        {
+            await walk;
+        }
+
+        if (pass.IsCutOff)
+            return;
+        Book.Change(status =>
+            status with
+            {
+                CompleteWalk = status.Walk,
+                NeedsWalk = false,
+                WalkedAt = parts.Now.Seconds,
+            }
+        );
+        await Book.SweepAsync();
+    }
+
+    private async Task<DirectoryId> OpenAsync(string name, CancellationToken cancel)
+    {
+        await parts.Client.MakeDirectoryAsync(Directory, parents: true, RootOnly, cancel);
+        await parts.Client.MakeDirectoryAsync($"{Directory}/{name}", parents: true, RootOnly, cancel);
+        return new((await parts.Client.StatAsync($"{Directory}/{name}", cancel)).Id);
+    }
+
+    /// <summary>Removes what was replaced long ago. What cannot go yet, such as a locked object, stays.</summary>
+    private async Task ExpireAsync(CancellationToken cancel)
+    {
+        if (parts.Now - _expiredAt < ExpiryInterval)
+            return;
+        _expiredAt = parts.Now;
+        var oldest = (parts.Pause.ExpiryTime(parts.Now) - KeepReplaced).Seconds;
+        var root = parts.Client.As(parts.Client.Claim with { App = TreeService.Name }).WithoutWorkflows();
+        await OpenAsync("replaced", cancel);
+        await foreach (var entry in root.ListAsync($"{Directory}/replaced", cancel: cancel))
+        {
+            if (
+                entry.Name.Split('.') is not [_, var time, _, ..]
+                || !long.TryParse(time, CultureInfo.InvariantCulture, out var seconds)
+                || seconds >= oldest
+            )
+                continue;
+            var path = $"{Directory}/replaced/{entry.Name}";
+            await (
+                entry.Kind == EntryKind.Directory
+                    ? root.RemoveTreeAsync(path, _ => { }, forced: true, cancel: cancel)
+                    : root.RemoveAsync(path, forced: true, cancel)
+            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

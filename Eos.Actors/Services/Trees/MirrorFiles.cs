@@ -1,0 +1,150 @@
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Workflows;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>One name at both sites.</summary>
+/// <param name="Target">The directory here.</param>
+/// <param name="Wanted">Null: the source does not have the name.</param>
+/// <param name="Existing">Null: this site does not have it.</param>
+internal sealed record MirrorJob(TreeName Source, DirectoryId Target, TreeEntry? Wanted, TreeEntry? Existing)
+{
+    public TreeName At => new(Target, Source.Name);
+
+    /// <summary>The name has other bytes or another directory, or is missing at one site.</summary>
+    public bool Differs => Wanted?.Key != Existing?.Key;
+}
+
+/// <summary>Puts the files of a mirror in place. It deletes nothing: what is in the way is set aside.</summary>
+/// <param name="Replaced">The directory of what is kept for some days.</param>
+/// <param name="Conflicts">The directory of what is kept until an administrator removes it.</param>
+internal sealed record MirrorFiles(
+    TreeParts Parts,
+    MirrorSource Source,
+    MirrorBook Book,
+    DirectoryId Replaced,
+    DirectoryId Conflicts
+)
+{
+    private readonly OpSource _ops = OpSource.Fresh();
+
+    /// <summary>The names of one file are made one after the other.</summary>
+    private readonly SemaphoreSlim[] _links = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
+
+    public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel)
+    {
+        var isConflict = Book.IsReconciling;
+        await Parts.RunAsync(
+            async steps =>
+                await steps.SetAsideAsync(
+                    at,
+                    entry,
+                    isConflict ? Conflicts : Replaced,
+                    await steps.PathOfAsync(at with { Name = entry.Name })
+                ),
+            cancel
+        );
+        Book.Change(status => status with { Conflicts = status.Conflicts + (isConflict ? 1ul : 0) });
+    }
+
+    /// <returns>Null: nothing that was set aside has the key.</returns>
+    public Task<TreeEntry?> FetchAsync(string key, TreeName to, CancellationToken cancel) =>
+        Parts.RunAsync(
+            steps => steps.FetchAsync(Book.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
+            cancel
+        );
+
+    public async Task ApplyAsync(MirrorJob job, CancellationToken cancel)
+    {
+        var wanted = job.Wanted!;
+        if (!wanted.IsShared)
+        {
+            await PlaceAsync(job, cancel);
+            return;
+        }
+
+        var turn = _links[wanted.Key.Sum(letter => letter) % _links.Length];
+        await turn.WaitAsync(cancel);
+        try
+        {
+            await PlaceAsync(
+                job.Differs && await TryLinkAsync(job, cancel) is { } linked ? job with { Existing = linked } : job,
+                cancel
+            );
+            await Book.NoteLinkAsync(wanted.Key, job.At);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
+    private static string PathOf(TreeName name) => $"cid:{name.Directory.Value}/{name.Name}";
+
+    /// <summary>A file that has the name stays until its successor is whole.</summary>
+    private async Task PlaceAsync(MirrorJob job, CancellationToken cancel)
+    {
+        var (wanted, placed) = (job.Wanted!, job.Existing);
+        var isStaged = job.Differs && (placed is not null || !EntryRoles.OfName(wanted.Name).IsListed());
+        var at = isStaged
+            ? job.At with
+            {
+                Name = HiddenNames.PartsOf("mirror", MirrorKeys.Digest($"{_ops.Next()}")),
+            }
+            : job.At;
+        if (job.Differs)
+            placed = await FetchAsync(wanted.Key, at, cancel)
+                ?? (wanted.Size > 0 ? await DownloadAsync(job, at, cancel) : null);
+        if (placed?.HasPropertiesOf(wanted) != true)
+            await Parts.RunAsync(steps => steps.CopyAsync(job.Target, wanted with { Name = at.Name }), cancel);
+        if (!isStaged)
+            return;
+
+        await Parts.RunAsync(
+            steps => job.Existing is null ? steps.MoveAsync(at, job.At) : steps.ExchangeAsync(at, wanted.Name),
+            cancel
+        );
+        if (job.Existing is { } old)
+            await SetAsideAsync(at, old, CancellationToken.None);
+    }
+
+    private async Task<TreeEntry> DownloadAsync(MirrorJob job, TreeName to, CancellationToken cancel)
+    {
+        var wanted = job.Wanted!;
+        await using var bytes = await Source.OpenAsync(job.Source.Directory, wanted, cancel);
+        var options = new PutOptions(wanted.Size, Overwrite: false)
+        {
+            Import = wanted.Properties with { Directory = to.Directory },
+            Query = NoOptions.Add("eos.workflow", WorkflowNames.None),
+        };
+        await Parts.Client.PutAsync(PathOf(to), bytes, options, cancel: cancel);
+        Book.Change(status => status with { Files = status.Files + 1, Bytes = status.Bytes + wanted.Size });
+        return wanted;
+    }
+
+    /// <returns>Null: no other name here is known to have the file.</returns>
+    private async Task<TreeEntry?> TryLinkAsync(MirrorJob job, CancellationToken cancel)
+    {
+        var key = job.Wanted!.Key;
+        if (
+            await Book.FindLinkAsync(key) is not { } other
+            || !EntryRoles.OfName(job.At.Name).IsListed()
+            || !EntryRoles.OfName(other.Name).IsListed()
+            || (await Parts.RunAsync(steps => steps.Describer.DescribeAsync(default, [other]), cancel)).Entries[0].Entry
+                is not { } file
+            || file.Key != key
+        )
+            return null;
+        if (job.Existing is { } old)
+            await SetAsideAsync(job.At, old, cancel);
+        await Parts.Client.AskAsync<Done>(
+            head => new MountProtocol.MakeHardLink(head, PathOf(other), PathOf(job.At)),
+            cancel
+        );
+        return file;
+    }
+}

@@ -1,0 +1,290 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using static Eos.Api.FeedProtocol;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Makes names here what they are at the source now. The feed says where to look and never what to do, so repeats and
+/// order do no harm. An entry that fails is noted, and stops no other.
+/// </summary>
+/// <param name="isWalk">Directories that earlier walks have completed are compared too.</param>
+internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk, CancellationToken cancel)
+    : IDisposable
+{
+    private const int MaxTransfers = 64,
+        MaxWalks = 8;
+
+    private readonly SemaphoreSlim _transfers = new(MaxTransfers);
+    private readonly SemaphoreSlim _walks = new(MaxWalks);
+
+    /// <summary>A walk that was cut off goes on where it was, because it skips what it has completed.</summary>
+    public Instant? Deadline { get; init; }
+
+    /// <summary>The deadline has ended it.</summary>
+    public bool IsCutOff { get; private set; }
+
+    private TreeParts Parts => files.Parts;
+
+    private MirrorBook Book => files.Book;
+
+    public void Dispose()
+    {
+        _transfers.Dispose();
+        _walks.Dispose();
+    }
+
+    /// <param name="names">In the source. Those in a directory that is not copied yet come with it.</param>
+    public async Task LookAsync(IEnumerable<TreeName> names)
+    {
+        var known = new Dictionary<DirectoryId, DirectoryId>();
+        var all = names.Distinct().ToList();
+        foreach (var directory in all.Select(name => name.Directory).Distinct())
+            if (await Book.FindAsync(directory) is { } copy)
+                known[directory] = copy.Id;
+        foreach (var name in all.Where(name => !known.ContainsKey(name.Directory)))
+            await Book.NoteAsync(name, null);
+
+        var wanted = all.FindAll(name =>
+            known.ContainsKey(name.Directory) && name.Name is not ("" or MirrorBook.Listing)
+        );
+        await ApplyAsync(await FindJobsAsync(wanted, known), isInKnown: true);
+        foreach (var name in all.Where(name => name.Name == MirrorBook.Listing && known.ContainsKey(name.Directory)))
+            await WalkAsync(name.Directory, known[name.Directory], isKnown: true);
+        await ApplyAsync(
+            await FindJobsAsync([.. known.Keys.Select(directory => new TreeName(directory, ""))], known),
+            isInKnown: true
+        );
+    }
+
+    /// <summary>Compares a whole directory, and those below it that need it.</summary>
+    /// <param name="isKnown">Its changes are applied already, and those of all above it. Only then may it wait.</param>
+    public async Task WalkAsync(DirectoryId source, DirectoryId target, bool isKnown)
+    {
+        await TryAsync(new(source, MirrorBook.Listing), target, async () =>
+        {
+            var theirs = await ListAsync(source, after => files.Source.DescribeAsync([after], isListing: true, cancel));
+            var ours = await ListAsync(target, after =>
+                Parts.RunAsync(steps => steps.Describer.ListAsync(default, after), cancel)
+            );
+            if (theirs is null || ours is null)
+                return;
+            var jobs = theirs
+                .Keys.Union(ours.Keys)
+                .Select(name => new MirrorJob(
+                    new(source, name),
+                    target,
+                    theirs.GetValueOrDefault(name),
+                    ours.GetValueOrDefault(name)
+                ));
+            await ApplyAsync([.. jobs], isKnown);
+        });
+        if (IsCutOff && isKnown)
+            return;
+        await ApplyAsync(await FindJobsAsync([new(source, "")], new() { [source] = target }), isKnown);
+        await Book.NoteCopyAsync(source, target);
+    }
+
+    /// <returns>Null: the directory is gone, which a row of its parent says.</returns>
+    private static async Task<Dictionary<string, TreeEntry>?> ListAsync(
+        DirectoryId directory,
+        Func<TreeName, Task<Described>> read
+    )
+    {
+        var entries = new Dictionary<string, TreeEntry>();
+        var after = "";
+        do
+        {
+            var page = await read(new(directory, after));
+            if (page.Entries.FirstOrDefault(one => one.Entry is null) is { } failed)
+                return failed.Why == Errno.NoEntry ? null : throw new EosException(failed.Why, failed.Text);
+            foreach (var (entry, _, _) in page.Entries)
+                entries[entry!.Name] = entry;
+            after = page.Next;
+        } while (after.Length > 0);
+        return entries;
+    }
+
+    private static async Task<List<Description>> DescribeAsync(
+        List<TreeName> names,
+        Func<ImmutableArray<TreeName>, Task<Described>> describe
+    )
+    {
+        var all = new List<Description>();
+        while (all.Count < names.Count)
+            all.AddRange((await describe([.. names.Skip(all.Count).Take(MaxNames)])).Entries);
+        return all;
+    }
+
+    /// <summary>An error, or a directory that is gone, is never taken for a name that was removed.</summary>
+    private async Task<List<MirrorJob>> FindJobsAsync(
+        List<TreeName> names,
+        Dictionary<DirectoryId, DirectoryId> targets
+    )
+    {
+        var theirs = await DescribeAsync(names, some => files.Source.DescribeAsync(some, isListing: false, cancel));
+        var ours = await DescribeAsync(
+            names.ConvertAll(name => name with { Directory = targets[name.Directory] }),
+            some => Parts.RunAsync(steps => steps.Describer.DescribeAsync(default, some), cancel)
+        );
+        var jobs = new List<MirrorJob>();
+        foreach (var (name, wanted, existing) in names.Zip(theirs, ours))
+        {
+            if ((wanted.Why != Errno.None ? wanted : existing) is { Why: not Errno.None } failed)
+                await Book.NoteAsync(name, failed.Why == Errno.NoEntry ? null : failed.Text);
+            else
+                jobs.Add(new(name, targets[name.Directory], wanted.Entry, existing.Entry));
+        }
+
+        return jobs;
+    }
+
+    /// <summary>What is in the way goes first, so that a rename or a swap finds it there and moves no bytes.</summary>
+    private async Task ApplyAsync(List<MirrorJob> jobs, bool isInKnown)
+    {
+        var missing = jobs.Where(job => job.Differs).Select(job => job.Wanted?.Key).ToHashSet();
+        var differences = isWalk ? jobs.Count(job => job.Source.Name.Length > 0 && !IsEqual(job)) : 0;
+        Book.Change(status => status with { Differences = status.Differences + (ulong)differences });
+
+        var cleared = new MirrorJob?[jobs.Count];
+        await EachAsync(jobs.Index(), _transfers, async one =>
+        {
+            var (index, job) = one;
+            if (
+                job is not { Differs: true, Source.Name.Length: > 0, Existing: { } old }
+                || (
+                    job.Wanted is { IsDirectory: false }
+                    && !old.IsDirectory
+                    && !Book.IsReconciling
+                    && !missing.Contains(old.Key)
+                )
+            )
+                cleared[index] = job;
+            else if (
+                await TryAsync(
+                    job.Source,
+                    job.Target,
+                    () => files.SetAsideAsync(job.At, old, cancel),
+                    isLastStep: false
+                )
+            )
+                cleared[index] = job with { Existing = null };
+        });
+
+        // Names that a file with hard links has already come before its new ones.
+        var kinds = cleared
+            .OfType<MirrorJob>()
+            .ToLookup(job =>
+                job.Wanted is { IsDirectory: true } && job.Source.Name.Length > 0 ? 2
+                : job.Differs ? 1
+                : 0
+            );
+        foreach (var some in (IEnumerable<MirrorJob>[])[kinds[0], kinds[1]])
+            await EachAsync(some, _transfers, job =>
+                TryAsync(job.Source, job.Target, () => ApplyToFileOrSelfAsync(job))
+            );
+        await EachAsync(kinds[2], _walks, job =>
+            TryAsync(job.Source, job.Target, () => ApplyToDirectoryAsync(job, isInKnown))
+        );
+    }
+
+    private static bool IsEqual(MirrorJob job) => !job.Differs && job.Existing?.HasPropertiesOf(job.Wanted!) != false;
+
+    private Task ApplyToFileOrSelfAsync(MirrorJob job) =>
+        job.Wanted is not { } wanted || (IsEqual(job) && !wanted.IsShared) ? Task.CompletedTask
+        : wanted.IsDirectory ? Parts.RunAsync(steps => steps.CopyAsync(job.Target, wanted), cancel)
+        : files.ApplyAsync(job, cancel);
+
+    private async Task ApplyToDirectoryAsync(MirrorJob job, bool isInKnown)
+    {
+        var (wanted, source) = (job.Wanted!, new DirectoryId(job.Wanted!.Id));
+        var copy = await Book.FindAsync(source);
+        var target = job.Existing is { } there ? new(there.Id) : await AttachAsync(job, copy?.Id);
+        var isKnown = copy?.Id == target;
+        if (isKnown && !(isWalk && copy!.Walk < Book.Status.Walk))
+        {
+            if (job.Existing?.HasPropertiesOf(wanted) != true)
+                await Parts.RunAsync(steps => steps.CopyAsync(target, wanted with { Name = "" }), cancel);
+        }
+        else if (isKnown && isInKnown && Parts.Now > Deadline)
+        {
+            IsCutOff = true;
+        }
+        else
+        {
+            await WalkAsync(source, target, isKnown && isInKnown);
+        }
+    }
+
+    /// <summary>Brings a directory here from where it lies, or creates it.</summary>
+    private async Task<DirectoryId> AttachAsync(MirrorJob job, DirectoryId? known)
+    {
+        var wanted = job.Wanted!;
+        if (
+            known is not { } target
+            || !await Parts.RunAsync(steps => steps.MoveDirectoryAsync(target, wanted.Key, job.At), cancel)
+        )
+        {
+            if (await files.FetchAsync(wanted.Key, job.At, cancel) is not { } fetched)
+                return await Parts.RunAsync(steps => steps.MakeDirectoryAsync(job.Target, wanted), cancel);
+            target = new(fetched.Id);
+        }
+
+        if ((await Parts.RunAsync(steps => steps.FindAsync(target), cancel))?.Tree != top)
+            await new TreeMarker(Parts, top, isArrival: true).MarkAsync(target, cancel);
+        return target;
+    }
+
+    /// <summary>A walk for which there is no slot runs in its parent's, so none waits for another.</summary>
+    private async Task EachAsync<T>(IEnumerable<T> items, SemaphoreSlim slots, Func<T, Task> run)
+    {
+        var running = new List<Task>();
+        try
+        {
+            foreach (var item in items.TakeWhile(_ => !running.Exists(task => task.IsFaulted)))
+            {
+                if (await slots.WaitAsync(slots == _walks ? 0 : Timeout.Infinite, cancel))
+                    running.Add(RunAsync(item));
+                else
+                    await run(item);
+                running.RemoveAll(task => task.IsCompletedSuccessfully);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(running);
+        }
+
+        async Task RunAsync(T item)
+        {
+            try
+            {
+                await run(item);
+            }
+            finally
+            {
+                slots.Release();
+            }
+        }
+    }
+
+    /// <summary>A site that does not answer ends the pass.</summary>
+    private async Task<bool> TryAsync(TreeName name, DirectoryId target, Func<Task> work, bool isLastStep = true)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception failure) when (failure is EosException { Why: not Errno.NoNetwork } or IOException)
+        {
+            var path = await Parts.RunAsync(steps => steps.PathOfAsync(new(target, name.Name)), cancel);
+            await Book.NoteAsync(name, $"{path}: {failure.Message}");
+            return false;
+        }
+
+        if (isLastStep)
+            await Book.NoteAsync(name, null);
+        return true;
+    }
+}

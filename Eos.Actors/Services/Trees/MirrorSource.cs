@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography.X509Certificates;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Api.FeedProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Services;
+
+/// <summary>The tree at the other site. It is only read, by HTTP and with a token.</summary>
+internal sealed class MirrorSource : IAsyncDisposable
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+
+    private readonly EosClient _client;
+    private readonly string _path;
+    private volatile string _notice = "";
+
+    public MirrorSource(MirrorSettings settings, string token)
+    {
+        var authority = settings.Authority.Length > 0 ? X509Certificate2.CreateFromPem(settings.Authority) : null;
+        var link = HttpLink.ForLogin([.. settings.Endpoints.Select(endpoint => new Uri(endpoint))], authority, notice =>
+            _notice = notice
+        );
+        _client = new EosClient(link, Claim.Nobody with { App = "mirror", Token = token }, Timeout);
+        _path = settings.Path;
+    }
+
+    /// <summary>Why no node has answered; empty: one has.</summary>
+    public string Notice => _notice;
+
+    public async Task<Changes> ReadChangesAsync(string since, CancellationToken cancel)
+    {
+        var changes = await _client.AskAsync<Changes>(
+            head => new ReadChanges(head, _path, since) { WantsRows = true },
+            cancel
+        );
+        _notice = "";
+        return changes;
+    }
+
+    public Task<Described> DescribeAsync(ImmutableArray<TreeName> names, bool isListing, CancellationToken cancel) =>
+        _client.AskAsync<Described>(head => new Describe(head, _path, names) { IsListing = isListing }, cancel);
+
+    /// <summary>ESTALE: the name has another file by now.</summary>
+    public Task<Stream> OpenAsync(DirectoryId directory, TreeEntry file, CancellationToken cancel)
+    {
+        var attributes = new EntryAttributes(0, default, Times.At(file.Properties.Modified), false);
+        var expected = new Entry(file.Name, EntryKind.File, file.Id, attributes, file.Size, 0, Checksum.None);
+        return DownloadStream.OpenAsync(_client, $"cid:{directory.Value}/{file.Name}", expected, cancel);
+    }
+
+    public ValueTask DisposeAsync() => _client.DisposeAsync();
+}

@@ -1,0 +1,222 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Eos.Cli.Render;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`mirror …`: a tree that follows one of another instance, and can take over from it.</summary>
+internal static class MirrorCommand
+{
+    private const int MaxCredentialBytes = 64 << 10,
+        PollsForPromotion = 150;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    public static Command Build(Session session) =>
+        new("mirror", "Keep a copy of another instance's tree, and fail over to it.")
+        {
+            Linking(
+                session,
+                "add",
+                "Make a directory follow a tree of another instance. It is created if it is missing."
+            ),
+            Status(session),
+            Verify(session),
+            Simple(session, "pause", "Stop copying until 'resume'."),
+            Simple(session, "resume", "Go on copying."),
+            Simple(session, "demote", "Make a tree read-only, so that its mirror can take over."),
+            Promote(session),
+            Linking(
+                session,
+                "follow",
+                "Become the mirror of the other site. What only this one has is kept as conflicts."
+            ),
+            Linking(
+                session,
+                "peer",
+                "Store or change the other site. A source then demotes itself after a forced failover."
+            ),
+            Simple(session, "rm", "Forget the other site. A mirror stays read-only until 'promote --force'."),
+        };
+
+    private static Command Simple(Session session, string verb, string description) =>
+        TreeCommand.Verb(session, "mirror", verb, description, TreeCommand.Directory());
+
+    private static Command Status(Session session) =>
+        TreeCommand.Verb(
+            session,
+            "mirror",
+            "status",
+            "Show the state and the lag in seconds of mirrored trees.",
+            TreeCommand.OptionalDirectory()
+        );
+
+    private static Command Linking(Session session, string verb, string description)
+    {
+        var directory = TreeCommand.Directory();
+        var source = new Argument<string?>("source")
+        {
+            Description = "The top of the tree at the other site.",
+            Arity = verb == "add" ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
+        };
+        var from = new Option<string>("--from")
+        {
+            Description = "The other site's HTTP endpoints, with commas between.",
+            HelpName = "urls",
+            Required = verb == "add",
+        };
+        var token = new Option<string>("--token-file")
+        {
+            Description = "A token of the other site that reads its tree.",
+            HelpName = "file",
+            Required = verb == "add",
+        };
+        var authority = new Option<string>("--authority")
+        {
+            Description = "The other site's certificate authority, in PEM.",
+            HelpName = "file",
+        };
+        var command = new Command(verb, description) { directory, source, from, token, authority };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var path = session.Path(parsed.GetValue(directory)!);
+                var options = new Dictionary<string, string?>
+                {
+                    ["from"] = parsed.GetValue(from),
+                    ["token"] = Read(session, parsed.GetValue(token)),
+                    ["authority"] = CertificateIn(Read(session, parsed.GetValue(authority))),
+                }
+                    .Where(option => option.Value is not null)
+                    .ToDictionary(option => option.Key, option => option.Value!);
+                string[] paths = [path, parsed.GetValue(source) ?? ""];
+                if (verb == "add")
+                {
+                    await session.Client.AdministerAsync("mirror", "check", paths, options, cancel);
+                    await session.Client.MakeDirectoryAsync(path, parents: true, cancel: cancel);
+                    await TreeCommand.AddAsync(session, path, cancel);
+                }
+
+                Reports.WriteLines(
+                    session.Out,
+                    (await session.Client.AdministerAsync("mirror", verb, paths, options, cancel)).Lines
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Verify(Session session)
+    {
+        var directory = TreeCommand.Directory();
+        var command = new Command("verify", "Compare the whole tree with its source, and repair what differs.")
+        {
+            directory,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                string[] path = [session.Path(parsed.GetValue(directory)!)];
+                await session.Client.AdministerAsync("mirror", "verify", path, null, cancel);
+                using var progress = new ProgressLine(session);
+                AdminRecord status;
+                do
+                {
+                    progress.ShowWaiting($"verifying {path[0]}");
+                    await Task.Delay(PollInterval, cancel);
+                    status = (await session.Client.AdministerAsync("mirror", "status", path, null, cancel)).Records[0];
+                } while (status.ValueOf("state") is "verifying" or "copying");
+                progress.Clear();
+                if (status.ValueOf("state") is not ("in-sync" or "behind"))
+                    throw new EosException(
+                        Errno.TryAgain,
+                        $"{path[0]}: the mirror is {status.ValueOf("state")}: see 'eos mirror status'"
+                    );
+                session.Out.WriteLine($"success: {status.ValueOf("differences")} differences were repaired");
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Promote(Session session)
+    {
+        var directory = TreeCommand.Directory();
+        var force = new Option<bool>("--force")
+        {
+            Description = "Do not wait for the source. Changes that have not arrived are missing.",
+        };
+        var command = new Command("promote", "Let a mirror take writes, once it has all changes of its demoted source.")
+        {
+            directory,
+            force,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                string[] path = [session.Path(parsed.GetValue(directory)!)];
+                using var progress = new ProgressLine(session);
+                for (var polls = 1; ; polls++)
+                {
+                    try
+                    {
+                        var report = await session.Client.AdministerAsync(
+                            "mirror",
+                            "promote",
+                            path,
+                            parsed.GetValue(force) ? [new("force", "")] : [],
+                            cancel
+                        );
+                        progress.Clear();
+                        Reports.WriteLines(session.Out, report.Lines);
+                        return 0;
+                    }
+                    catch (EosException early) when (early.Why == Errno.TryAgain && polls < PollsForPromotion)
+                    {
+                        progress.ShowWaiting(PlainText.OneLine(early.Message));
+                        await Task.Delay(PollInterval, cancel);
+                    }
+                }
+            }
+        );
+        return command;
+    }
+
+    /// <summary>The file of an instance's authority also has its private key, which stays here.</summary>
+    private static string? CertificateIn(string? pem)
+    {
+        try
+        {
+            using var certificate = pem is null ? null : X509Certificate2.CreateFromPem(pem);
+            return certificate?.ExportCertificatePem();
+        }
+        catch (CryptographicException)
+        {
+            throw new EosException(Errno.Invalid, "--authority: the file has no certificate in PEM");
+        }
+    }
+
+    private static string? Read(Session session, string? file)
+    {
+        if (file is null)
+            return null;
+        session.Terminal.RequireLocalFiles();
+        try
+        {
+            using var reader = File.OpenText(file);
+            var text = new char[MaxCredentialBytes + 1];
+            var length = reader.ReadBlock(text);
+            return length <= MaxCredentialBytes
+                ? new string(text, 0, length).Trim()
+                : throw new EosException(Errno.FileTooLarge, $"{file}: is too long for a credential");
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw Failure.OfLocal(file, problem);
+        }
+    }
+}

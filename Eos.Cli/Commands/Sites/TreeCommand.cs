@@ -1,0 +1,174 @@
+using System.CommandLine;
+using Eos.Api;
+using Eos.Cli.Render;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>`tree`, `changes` and `webhook`: trees with a feed of their changes, and its readers.</summary>
+internal static class TreeCommand
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    public static Argument<string> Directory() => new("directory") { Description = "The top of the tree." };
+
+    public static Argument<string?> OptionalDirectory() =>
+        new("directory") { Description = "Show only this tree.", Arity = ArgumentArity.ZeroOrOne };
+
+    public static Command Build(Session session)
+    {
+        var directory = Directory();
+        var add = new Command("add", "Record the changes below a directory. Renames across its border then give EXDEV.")
+        {
+            directory,
+            new Option<bool>("--feed") { Description = "Keep a change feed, which is the default." },
+        };
+        add.SetAction(
+            async (parsed, cancel) =>
+            {
+                var path = await AddAsync(session, parsed.GetValue(directory)!, cancel);
+                Reports.WriteLines(session.Out, [$"success: {path} is a tree with a feed"]);
+                return 0;
+            }
+        );
+        return new("tree", "Manage trees, whose changes are recorded in a feed.")
+        {
+            add,
+            Verb(session, "tree", "ls", "List the trees.", OptionalDirectory()),
+            Verb(session, "tree", "rm", "Stop recording, and delete the feed. The files stay.", Directory()),
+        };
+    }
+
+    public static Command Webhook(Session session) =>
+        new("webhook", "Manage the URLs to which S3 buckets may send notifications.")
+        {
+            Reports.Verb(
+                session,
+                "webhook",
+                "add",
+                "Add a webhook, or change its URL.",
+                [WebhookName(), new Argument<string>("url") { Description = "Events are posted to it." }]
+            ),
+            Reports.Verb(session, "webhook", "ls", "List the webhooks and their ARNs."),
+            Reports.Verb(session, "webhook", "rm", "Remove a webhook.", [WebhookName()]),
+        };
+
+    public static Command Changes(Session session)
+    {
+        var directory = new Argument<string>("directory") { Description = "The top of a tree, or a directory in it." };
+        var since = new Option<string>("--since")
+        {
+            Description = "A cursor, or 'now'. The default is the oldest change that the feed has.",
+            HelpName = "cursor",
+        };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for further changes." };
+        var command = new Command("changes", "Print the changes in a tree, and the cursor to continue from.")
+        {
+            directory,
+            since,
+            follow,
+        };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var (form, path) = (printing.Form(parsed, session), session.Path(parsed.GetValue(directory)!));
+                var cursor = parsed.GetValue(since) switch
+                {
+                    null => FeedProtocol.Oldest,
+                    "now" => "",
+                    var given => given,
+                };
+                if (parsed.GetValue(follow))
+                    await foreach (var change in session.Client.FollowChangesAsync(path, cursor, cancel))
+                        Print(change);
+
+                var kept = new List<Pairs>();
+                for (var hasMore = true; hasMore; )
+                {
+                    (var changes, cursor, hasMore) = await session.Client.ReadChangesAsync(path, cursor, cancel);
+                    if (form == Form.Json)
+                        kept.AddRange(changes.Select(PairsOf));
+                    else
+                        changes.ToList().ForEach(Print);
+                }
+
+                if (!Printing.Rows(session, form, kept.Append(new Pairs().Add("cursor", cursor))))
+                    session.Out.WriteLine($"cursor {cursor}");
+                return 0;
+
+                void Print(TreeChange change)
+                {
+                    var name = PlainText.Name(change.Path) + (change.IsDirectory ? "/" : "");
+                    var from = change.From.Length > 0 ? $"{PlainText.Name(change.From)} -> " : "";
+                    if (!Printing.Rows(session, form, [PairsOf(change)]))
+                        session.Out.WriteLine($"{change.Cursor} {KindOf(change)} {from}{name}");
+                    session.Out.Flush();
+                }
+            }
+        );
+        return command;
+    }
+
+    /// <summary>A command whose one word is a directory, which may be relative.</summary>
+    public static Command Verb(Session session, string noun, string verb, string description, Argument directory)
+    {
+        var command = new Command(verb, description) { directory };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var paths = parsed.GetResult(directory)?.Tokens.Select(token => session.Path(token.Value)) ?? [];
+                Reports.Print(
+                    session,
+                    printing.Form(parsed, session),
+                    await session.Client.AdministerAsync(noun, verb, paths, null, cancel)
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Returns when all its directories are marked.</summary>
+    /// <returns>The absolute path.</returns>
+    public static async Task<string> AddAsync(Session session, string directory, CancellationToken cancel)
+    {
+        var path = session.Path(directory);
+        await session.Client.AdministerAsync("tree", "add", [path], null, cancel);
+        using var progress = new ProgressLine(session);
+        while (
+            (await session.Client.AdministerAsync("tree", "ls", [path], null, cancel)).Records is [var tree]
+            && tree.ValueOf("state") != "ready"
+        )
+        {
+            if (tree.ValueOf("state") == "failed")
+            {
+                await session.Client.AdministerAsync("tree", "rm", [path], null, cancel);
+                throw new EosException(Errno.Invalid, $"{path} cannot be a tree: {tree.ValueOf("error")}");
+            }
+
+            progress.ShowWaiting($"marking the directories of {path}");
+            await Task.Delay(PollInterval, cancel);
+        }
+
+        return path;
+    }
+
+    private static Argument<string> WebhookName() => new("name") { Description = "The name in its ARN." };
+
+    private static string KindOf(TreeChange change) => $"{change.Kind}".ToLowerInvariant();
+
+    private static Pairs PairsOf(TreeChange change) =>
+        new Pairs()
+            .Add("cursor", change.Cursor)
+            .Add("kind", KindOf(change))
+            .Add("type", change.IsDirectory ? "directory" : "file")
+            .Add("id", (long)change.Id)
+            .Add("generation", change.Generation)
+            .Add("size", (long)change.Size)
+            .Add("time", change.Time.ToUnixTimeSeconds())
+            .Add("from", change.From)
+            .Add("path", change.Path);
+}

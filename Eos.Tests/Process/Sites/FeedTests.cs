@@ -1,0 +1,99 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>The feed of a tree on three nodes, by all its readers.</summary>
+public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstance>
+{
+    private const string Functions = """
+        export NO_PROXY='*' no_proxy='*'; port() { eos status | grep -oPm1 " $1=\K\S+"; }
+        changes() { eos changes "$@" | grep -v ^cursor | cut -d' ' -f2- | sed "s,$E/t,,g" | paste -sd'|'; }
+        now() { eos changes $E/t --since now | cut -d' ' -f2; }
+        """;
+
+    [FuseFact("curl")]
+    public Task Each_change_is_read_once_by_the_command_and_by_HTTP() =>
+        eos.RunAsync(
+            $$"""
+            {{Functions}}
+            mkdir -p $A/t/old; fails 'lies in no tree' eos changes $E/t; eos tree add $E/t --feed; start=$(now)
+            eos mkdir $E/t/old/d; echo one | eos cp -s - $E/t/old/d/f; echo two | eos cp -s - $E/t/old/d/f
+            eos chmod 600 $E/t/old/d/f; eos mv $E/t/old/d/f $E/t/g; eos rmdir $E/t/old/d; eos mv $E/t/old $E/t/new
+            all='created /new/d/|created /new/d/f|written /new/d/f|changed /new/d/f|renamed /new/d/f -> /g'
+            is "$all|removed /new/d/|renamed /old/ -> /new/" \
+                "$(changes $E/t --since $start | sed 's,/old ->,/old/ ->,')"
+            is "${all%|*}|removed /new/d/f|removed /new/d/" "$(changes $E/t/new)"
+
+            cursor=$(now); fs=$(eos fileinfo -m $E/t/g | grep -oP 'fsid=\K\d+' | tail -1); flock $A/t/g true
+            eos fs config $fs configstatus=drain; drained() { ! eos fileinfo -m $E/t/g | grep "fsid=$fs "; }
+            soon drained
+            eos fs config $fs configstatus=rw; is $cursor "$(now)"
+            eos changes $E/t --since $cursor --follow > followed & trap "kill $! || true" EXIT
+            eos rm $E/t/g; soon grep -q "removed $E/t/g" followed
+
+            token() { eos token --path $1 --tree --permission rx --owner root --expires 1d; }
+            get() { curl -sS -H "Authorization: Bearer $(token $1)" -w ' %{http_code}' \
+                "$(port http)$E/t?eos.changes=$2"; }
+            get $E/t/ $cursor | grep "\"kind\":\"removed\",\"path\":\"$E/t/g\".* 200"
+            get $E/t/new/ $cursor | tail -1 | grep 403; get $E/t/ ${cursor%-*}-9999 | tail -1 | grep 410
+            fails errc=13 eos -r 4001 4001 changes $E/t; fails 'is no cursor' eos changes $E/t --since yesterday
+            eos tree rm $E/t; gone() { ! eos tree ls | grep $E/t; }; soon gone
+            eos tree add $E/t; fails errc=116 eos changes $E/t --since $cursor
+            """
+        );
+
+    [FuseFact]
+    public Task A_tree_has_a_border_that_only_the_recycle_bin_crosses() =>
+        eos.RunAsync(
+            $$"""
+            {{Functions}}
+            mkdir -p $A/t/d/e $A/out; echo text > $A/out/f; ln $A/out/f $A/t/d/link
+            fails 'has a hard link to a file outside' eos tree add $E/t; rm $A/t/d/link
+            gone() { ! eos tree ls | grep $E/t; }; soon gone; eos tree add $E/t; sleep 1
+            fails 'lies in a tree' eos tree add $E/t/d; fails 'is a tree' eos tree add $E
+            fails proc eos tree add /eos/dev
+            soon sh -c "! eos tree ls | grep '$E '"; fails errc=18 eos mv $E/out/f $E/t/f
+            fails cross-device ln $A/out/f $A/t/f
+            mv $A/out/f $A/t/f; is text "$(cat $B/t/f)"
+
+            eos recycle config --add-bin $E; cursor=$(now); eos touch $E/t/d/e/f; eos rm -r --no-confirmation $E/t/d
+            is 'created /d/e/f|removed /d/' "$(changes $E/t --since $cursor)"; sleep 2; cursor=$(now)
+            eos recycle restore "$(eos recycle ls --all -m | grep "$E/t/d" | grep -oPm1 'restore-key=\K\S+')"
+            arrived() { changes $E/t --since $cursor | grep 'arrived /d/e/'; }; soon arrived
+            cursor=$(now); eos rm $E/t/d/e/f; is 'removed /d/e/f' "$(changes $E/t --since $cursor)"
+            """
+        );
+
+    [FuseFact("curl", "python3")]
+    public Task A_bucket_notifies_its_webhook_at_least_once_and_fails_no_rename() =>
+        eos.RunAsync(
+            $$"""
+            {{Functions}}
+            python3 -u $REPOSITORY/Eos.Tests/Support/Site/webhook.py > events & trap "kill $!" EXIT; soon test -s events
+            key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:); s3=$(port s3)
+            s3() { curl -sS --aws-sigv4 aws:amz:us-east-1:s3 -u $key -H x-amz-content-sha256:UNSIGNED-PAYLOAD \
+                "${@:2}" "$s3/$1"; }
+            notify() { s3 "$1?notification=" -X PUT --data-binary \
+                "<NotificationConfiguration>$2</NotificationConfiguration>"; }
+            rule="<QueueConfiguration><Queue>arn:eos:sqs::hook:webhook</Queue><Event>s3:ObjectCreated:*</Event>
+                <Event>s3:ObjectRemoved:*</Event><Filter><S3Key><FilterRule><Name>suffix</Name><Value>.txt</Value>
+                </FilterRule></S3Key></Filter></QueueConfiguration>"
+            s3 pics -X PUT; echo text > f; s3 pics/old/before.txt -T f; notify pics "$rule" | grep 'no webhook'
+            eos webhook add hook "http://127.0.0.1:$(head -1 events)/"; is "" "$(notify pics "$rule")"
+            s3 'pics?notification=' | grep hook:webhook; b=/eos/dev/s3/pics
+
+            touch refusing; s3 pics/old/a%20b.txt -T f; s3 pics/other.png -T f; soon grep -q refused events; rm refusing
+            s3 pics/old/before.txt -X DELETE; mkdir -p $A/d/e; eos cp -s f $E/in.txt; eos mv $E/in.txt $b/in.txt
+            eos mv $b/in.txt $E/in.txt; eos mv $E/d $b/d; arrived() { eos changes $b | grep "arrived $b/d/e"; }
+            soon arrived
+            eos cp -s f $b/d/e/last.txt; soon grep -q last.txt events
+            is "Put old/a+b.txt 5|Delete old/before.txt|Put in.txt 5|Delete in.txt|Put d/e/last.txt 5" \
+                "$(grep ^pics events | uniq | cut -d: -f2 | paste -sd'|')"
+            is "" "$(notify pics "")"; gone() { ! eos tree ls | grep $b; }; soon gone
+
+            mkdir -p $A/t/inner; eos tree add $E/t; eos ln /eos/dev/s3/inner $E/t/inner; is "" "$(notify inner "$rule")"
+            eos cp -s f $E/t/outside.txt; s3 inner/x.txt -T f; soon grep -q '^inner ObjectCreated:Put x.txt' events
+            is 1 "$(grep -c ^inner events)"; is "" "$(eos tree ls | grep inner || true)"
+            """
+        );
+}

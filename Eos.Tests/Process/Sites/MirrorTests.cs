@@ -1,0 +1,121 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Two instances of one node each, 100 ms apart, that mirror a tree as the guide says.</summary>
+public sealed class MirrorTests : IAsyncLifetime
+{
+    private const string Start = """
+        cat > functions <<'END'
+        A=/eos/a/lab B=/eos/b/lab
+        a() { on site-a eos "$@"; }
+        b() { on site-b eos "$@"; }
+        put() { echo "$3" | $1 cp -s - "$2"; }
+        field() { $1 mirror status -m | grep -oP " $2=\K\S+"; }
+        in_sync() { sleep 1; soon has state=in-sync ${1:-b} mirror status -m; }
+        differences() {
+            a sync $A copy-a --delete --widen > said && b sync $B copy-b --delete --widen > said &&
+                rsync -naHAXci --modify-window=-1 --delete copy-a/ copy-b/ || echo failed
+        }
+        same() { in_sync "$@"; is "" "$(differences)"; }
+        END
+        source functions; link 100
+        for site in a b; do
+            start site-$site --set eos.instance=$site --set eos.http.ssl.automatic=on --set eos.feed.max-rows=2000
+            openssl x509 -in site-$site/authority.pem -out $site.pem
+        done
+        mkdir -p in/d/e m; head -c 3000000 /dev/urandom > in/d/large; echo secret > in/private; chmod 600 in/private
+        echo linked > in/d/f; ln in/d/f in/d/e/hard; ln -s d/f in/link; mkfifo in/pipe; chown -R 4001:4002 in
+        a sync in $A; a attr set sys.acl=u:4005:rx $A/d; a attr set sys.lru.expire.match=tmp:1d $A/d
+        """;
+
+    private readonly LongLink _sites = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _sites.DisposeAsync();
+
+    [SiteFact("python3", "rsync", "curl", "openssl")]
+    public async Task A_mirror_follows_random_changes_through_kills_and_cuts()
+    {
+        await SetUpAsync();
+        await _sites.RunAsync(
+            """
+            has u:4005:rx b attr ls $B/d; is "" "$(b attr ls $B/d | grep lru || true)"
+            fails 'errc=30' put b $B/new text; fails 'errc=30' b rm $B/private; fails 'errc=30' b chmod 777 $B/d
+            fails 'errc=30' b mv $B/d $B/e; fails 'errc=18' a mv $A/d /eos/a/out
+            soon has 'eos_mirror_lag_seconds.*/eos/b/lab' on site-b curl -s site-b:8000/metrics
+
+            mkdir many; (cd many; seq 300 | split -l 1 -a 3); a sync many $A/many; same; bytes=$(field b bytes)
+            a mv $A/many $A/d/e/moved; a mv $A/d/large $A/large; same; is $bytes "$(field b bytes)"
+            put a $A/large replaced; same; has 3000000 b ls -l "$(field b kept)/replaced"
+
+            a mount m --path $A; change() { python3 $SUPPORT/random-changes.py $PWD/m $1 60; }
+            a rm -r --no-confirmation $A/d/e/moved; change 1; same
+            change 2 & writer=$!; sleep 0.5; crash site-b; start site-b; wait $writer; same
+            link cut; change 3; link 100; change 4 & writer=$!; sleep 0.5; crash site-a; start site-a; wait $writer
+            same
+            is "success: 0 differences were repaired" "$(b mirror verify $B)"
+
+            a recycle config --add-bin $A; a sync in $A/back; same; a rm -r --no-confirmation $A/back; same
+            a recycle restore "$(a recycle ls --all -m | grep "$A/back" | grep -oPm1 'restore-key=\K\S+')"
+            put a $A/back/d/e/later text; same; has later b ls $B/back/d/e
+
+            b mirror pause $B; files=$(field b files); cursor=$(a changes $A --since now | cut -d' ' -f2)
+            mkdir flood; (cd flood; seq 1100 | xargs touch); a sync flood $A/flood
+            a rm -r -F --no-confirmation $A/flood
+            put a $A/last text; soon has errc=116 a changes $A --since $cursor
+            b mirror resume $B; same; is $((files + 1)) "$(field b files)"
+            """
+        );
+    }
+
+    [SiteFact("python3", "rsync", "curl", "openssl")]
+    public async Task Failover_and_failback_lose_no_acknowledged_file()
+    {
+        await SetUpAsync();
+        await _sites.FollowAsync(Guide.Mirror, "Prepare the way back");
+        await _sites.RunAsync(
+            """
+            link cut; put a $A/only-a first; put a $A/d/f changed-at-a; crash site-a
+            """
+        );
+        Assert.Contains("it lacks the changes", await _sites.FollowAsync(Guide.Runbook, "A site is lost"));
+        await _sites.RunAsync(
+            """
+            put b $B/only-b second; put b $B/private changed-at-b; b mv $B/d/e $B/e
+            start site-a; put a $A/d/late third; link 100
+            soon has state=demoted a mirror status -m; fails 'errc=30' put a $A/refused text; has demoted a health
+            """
+        );
+        await _sites.FollowAsync(Guide.Runbook, "The lost site is back");
+        await _sites.RunAsync(
+            """
+            same a; test "$(field a bytes)" -lt 1000; is "second changed-at-b" "$(a cat $A/only-b $A/private | xargs)"
+            a sync "$(field a kept)/conflicts" conflicts --widen
+            for text in first changed-at-a third; do grep -rx $text conflicts; done
+            for i in $(seq 1000); do put b $B/w$i $i 2> /dev/null || break; echo $i > acknowledged; done &
+            soon test -e acknowledged
+            """
+        );
+        await _sites.FollowAsync(Guide.Mirror, "Move the writers to the other site");
+        await _sites.RunAsync(
+            """
+            last=$(cat acknowledged); is $last "$(a cat $A/w$last)"; put a $A/again fourth; same
+            is 0 "$(field b conflicts)"
+
+            a backup --folder $PWD/backups > made; put a $A/after-backup fifth; same; crash site-a
+            eos restore "$(grep -oP '^success: \K\S+' made)" --data $PWD/site-a --cluster a-2 > restored
+            start site-a
+            soon has restored b mirror status; is fifth "$(b cat $B/after-backup)"
+            """
+        );
+    }
+
+    private async Task SetUpAsync()
+    {
+        await _sites.RunAsync(Start);
+        await _sites.FollowAsync(Guide.Mirror, "Set up the mirror");
+        await _sites.RunAsync("same");
+    }
+}

@@ -1,0 +1,71 @@
+namespace Eos.Tests.Support;
+
+/// <summary>
+/// Two sites that <c>long-link.sh</c> makes of namespaces. Its functions start nodes and set the delay.
+/// </summary>
+public sealed class LongLink : IAsyncDisposable
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    private readonly TemporaryFolder _folder = new();
+    private NodeProcess? _shell;
+    private int _scripts;
+
+    /// <summary>Runs the lines below a heading, each on the host that its comment names.</summary>
+    public Task<string> FollowAsync(string page, string heading) =>
+        RunAsync(
+            string.Join(
+                '\n',
+                Guide
+                    .Section(page, heading)
+                    .Select(line =>
+                        $"on {line.Split("# on ").ElementAtOrDefault(1) ?? "host1"} {line.Replace("sudo ", "")}"
+                    )
+            )
+        );
+
+    /// <summary>
+    /// Runs lines of bash, all of which must succeed. Functions last if they are in the file `functions`.
+    /// </summary>
+    public async Task<string> RunAsync(string lines)
+    {
+        if (_shell is null)
+        {
+            var repository = Path.GetDirectoryName(RepositoryFile.Path("eos"))!;
+            _shell = NodeProcess.Start(
+                "the sites",
+                "unshare",
+                [
+                    "-nmpf",
+                    "--kill-child",
+                    "--mount-proc",
+                    "bash",
+                    RepositoryFile.Path("Eos.Tests/Support/Site/long-link.sh"),
+                    _folder.Path,
+                    Child.PathOf(""),
+                    repository,
+                ]
+            );
+            await _shell.Heard(line => line == "ready", Limit, "the link");
+        }
+
+        var script = $"script{++_scripts}";
+        await File.WriteAllTextAsync(_folder.Of(script), $"[ ! -e functions ] || source functions\n{lines}\n");
+        var done = await _shell.Ask(script, "done", Limit);
+        var output = await File.ReadAllTextAsync(_folder.Of($"{script}.out"));
+        var logs = Directory
+            .GetFiles(_folder.Path, "*.log")
+            .SelectMany(log => File.ReadLines(log).Where(line => !line.StartsWith("[INFO]")).TakeLast(10));
+        var errors = await File.ReadAllTextAsync(_folder.Of($"{script}.err"));
+        if (done != "done 0")
+            Assert.Fail($"{done}: {errors}\n{output}\n{string.Join('\n', logs)}");
+        return output;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_shell is not null)
+            await _shell.DisposeAsync();
+        _folder.Dispose();
+    }
+}

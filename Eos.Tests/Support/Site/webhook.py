@@ -1,0 +1,17 @@
+"""Prints its port, and a line for each S3 event. It refuses them while the file "refusing" exists."""
+import http.server, json, os
+
+
+class Webhook(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        (event,) = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["Records"]
+        is_refused, file = os.path.exists("refusing"), event["s3"]["object"]
+        fields = event["s3"]["bucket"]["name"], event["eventName"], file["key"], *([file["size"]] if "size" in file else [])
+        print(*["refused"] if is_refused else fields)
+        self.send_response(503 if is_refused else 204)
+        self.end_headers()
+
+
+server = http.server.HTTPServer(("127.0.0.1", 0), Webhook)
+print(server.server_port)
+server.serve_forever()
