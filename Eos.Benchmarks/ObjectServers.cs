@@ -1,8 +1,10 @@
 namespace Eos.Benchmarks;
 
 /// <summary>A server of S3 on this machine that knows the key of <see cref="S3Client"/>.</summary>
-internal sealed record ObjectServer(string Name, S3Client Client, IAsyncDisposable Processes) : IAsyncDisposable
+internal sealed record ObjectServer(string Name, int Port, IAsyncDisposable Processes) : IAsyncDisposable
 {
+    public S3Client Client { get; } = new(Port);
+
     public static async Task<ObjectServer> StartEosAsync(string folder)
     {
         var port = ServerProcess.FreePorts(1)[0];
@@ -10,7 +12,7 @@ internal sealed record ObjectServer(string Name, S3Client Client, IAsyncDisposab
         var nodes = await HostNodes.StartAsync(folder, 1, "qdb,mgm,fst", _ =>
             [$"eos.s3.port={port}", .. others.Select(key => $"eos.{key}=0")]
         );
-        var server = new ObjectServer("eos", new S3Client(port), nodes);
+        var server = new ObjectServer("eos", port, nodes);
         await using var client = nodes.Connect();
         await client.AdministerAsync("s3", "key", ["add"], [new("id", S3Client.KeyId), new("secret", S3Client.Secret)]);
         return await server.ReadyAsync();
@@ -42,7 +44,7 @@ internal sealed record ObjectServer(string Name, S3Client Client, IAsyncDisposab
             $"127.0.0.1:{port}",
             Path.Combine(folder, "data")
         );
-        return await new ObjectServer("minio", new S3Client(port), process).ReadyAsync();
+        return await new ObjectServer("minio", port, process).ReadyAsync();
     }
 
     public ValueTask DisposeAsync()

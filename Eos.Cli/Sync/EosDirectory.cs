@@ -80,6 +80,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var at = PathOf(file.Name);
+        var ofObject = (bytes as IObjectStream)?.Attributes ?? NoOptions;
         var options = new PutOptions(file.Size)
         {
             Import = new FileImport(
@@ -87,6 +88,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 file.Mode,
                 file.Modified,
                 ToStored(file.Attributes)
+                    .SetItems(ofObject.Where(one => creator is null || one.Key != ObjectAttributes.ETag))
             ),
         };
         if (file.Size is 0 or > SmallBytes)

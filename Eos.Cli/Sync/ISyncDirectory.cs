@@ -1,15 +1,11 @@
+using System.Collections.Immutable;
 using Eos.Api;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>
-/// An open directory of a source or a target. No call follows a symbolic link, and each fails with an errno.
-/// </summary>
-internal interface ISyncDirectory : IDisposable
+/// <summary>An open directory of a source. No call follows a symbolic link, and each fails with an errno.</summary>
+internal interface ISyncSource : IDisposable
 {
-    /// <summary>Who owns what is created; null: any owner can be set.</summary>
-    Owner? Creator { get; }
-
     string PathOf(string name);
 
     /// <summary>All entries, or a failure.</summary>
@@ -18,10 +14,27 @@ internal interface ISyncDirectory : IDisposable
     /// <returns>Null: the name does not exist.</returns>
     Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel);
 
-    ISyncDirectory Open(SyncEntry directory);
+    ISyncSource Open(SyncEntry directory);
 
     /// <summary>The stream fails before its end unless its bytes are those of that entry.</summary>
     Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel);
+}
+
+/// <summary>The bytes of an S3 object, and the attributes that its listing does not show.</summary>
+internal interface IObjectStream
+{
+    ImmutableSortedDictionary<string, string> Attributes { get; }
+}
+
+/// <summary>An open directory that can also be a target.</summary>
+internal interface ISyncDirectory : ISyncSource
+{
+    /// <summary>Who owns what is created; null: any owner can be set.</summary>
+    Owner? Creator { get; }
+
+    ISyncSource ISyncSource.Open(SyncEntry directory) => Open(directory);
+
+    new ISyncDirectory Open(SyncEntry directory);
 
     /// <summary>What it keeps of an entry's properties.</summary>
     /// <param name="existing">Null: the entry is new.</param>

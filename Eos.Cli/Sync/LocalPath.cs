@@ -151,6 +151,13 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
             }
         );
 
+    /// <summary>Makes all changes of a directory's filesystem durable.</summary>
+    public void SyncFilesystem()
+    {
+        using var directory = Open(OnlyDirectory);
+        Check(syncfs(directory));
+    }
+
     public void LinkTo(LocalPath name) => name.Check(link(bytes, name.Bytes));
 
     public void RenameTo(LocalPath name) => name.Check(rename(bytes, name.Bytes));
@@ -220,6 +227,9 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int unlinkat(int directory, byte[] path, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int syncfs(SafeFileHandle file);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial uint geteuid();

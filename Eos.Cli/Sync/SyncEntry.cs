@@ -29,6 +29,9 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>False: it lies in Eos, where the rules of directories decide instead of its mode.</summary>
     public bool HasPosixRules { get; init; } = true;
 
+    /// <summary>Its source knows no owners and modes, so those that it has in the target stay.</summary>
+    public bool IsBare { get; init; }
+
     /// <summary>Why a copy would be open to more users; null: it would not.</summary>
     public string? Widening { get; init; }
 

@@ -20,6 +20,8 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
     /// <summary>Of the first failure.</summary>
     public Errno Why { get; private set; }
 
+    public bool HasChanges => _counts.Sum() > Count(SyncAction.None);
+
     private string Summary =>
         $"{Count(SyncAction.Create)} created, {Count(SyncAction.Replace)} replaced, "
         + $"{Count(SyncAction.Update)} updated, {Count(SyncAction.Remove)} removed, "

@@ -22,7 +22,8 @@ internal sealed record SyncOptions(int Jobs, OwnerMap Owners)
 /// </summary>
 internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposable
 {
-    private const uint OwnerBits = 0x1c0;
+    private const uint OwnerBits = 0x1c0,
+        OwnerReads = 0x140;
 
     private readonly SemaphoreSlim _jobs = new(options.Jobs);
 
@@ -33,7 +34,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     private readonly ConcurrentDictionary<(ulong, ulong), Task<FirstName?>> _firstNames = [];
 
     public async Task RunAsync(
-        ISyncDirectory source,
+        ISyncSource source,
         string from,
         ISyncDirectory target,
         string to,
@@ -72,6 +73,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             {
                 if (!options.Deletes && pair.Entry is not null)
                     throw new EosException(Errno.Exists, $"{pair.Path}: is {old.Kind.Text()}; --delete replaces it");
+                await pair.Unlock.Value;
                 await RemoveAsync(pair.Target!, old, cancel);
                 pair = pair with { Existing = null };
             }
@@ -98,6 +100,10 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     private SyncEntry FindWanted(Pair pair, SyncEntry? existing)
     {
         var entry = options.Owners.Apply(pair.Entry!) with { Name = pair.Name };
+        if (entry.IsBare && pair.Existing is { } old && old.Kind == entry.Kind)
+            entry = entry with { Mode = old.Mode, Owner = old.Owner, Attributes = old.Attributes };
+        if (entry is { IsBare: true, Kind: LocalKind.Directory } && existing is not null)
+            entry = entry with { Modified = existing.Modified };
         if (pair.Target?.Creator is { } creator)
             entry = SyncRule.ForOwner(entry, existing?.Owner ?? creator, options.Widens);
         return pair.Target?.Adapt(entry, existing) ?? entry;
@@ -114,6 +120,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             );
 
         var existing = await PrepareAsync(pair, cancel);
+        var unlock = new Lazy<Task>(() => UnlockAsync(pair.Target, existing, cancel));
+        if ((existing?.Mode & OwnerReads) != OwnerReads)
+            await unlock.Value;
         using (var target = existing is null ? null : pair.Target!.Open(existing))
         {
             var others = (pair.Existing is null ? [] : await target!.ListAsync(cancel)).ToDictionary(one => one.Name);
@@ -126,9 +135,13 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             )
             {
                 Above = pair.Path,
+                Unlock = unlock,
             });
             if (options.Deletes)
-                pairs.InsertRange(0, others.Values.Select(old => new Pair(source, null, target, old, old.Name)));
+                pairs.InsertRange(
+                    0,
+                    others.Values.Select(old => new Pair(source, null, target, old, old.Name) { Unlock = unlock })
+                );
             await SyncAllAsync(pairs, cancel);
             if (!options.IsDryRun)
                 target!.Flush();
@@ -141,30 +154,23 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             report.Note(action, pair.Path, 0);
     }
 
-    /// <returns>A directory that its owner can change; null: a dry run has not created it.</returns>
+    /// <returns>Null: a dry run has not created it.</returns>
     private async Task<SyncEntry?> PrepareAsync(Pair pair, CancellationToken cancel)
     {
         if (pair.Existing is null)
             report.Note(SyncAction.Create, pair.Path, 0);
-        if (options.IsDryRun)
+        if (options.IsDryRun || pair.Existing is not null)
             return pair.Existing;
-
-        var wanted = FindWanted(pair, pair.Existing);
-        if (pair.Existing is not { } existing)
-        {
-            await pair.Target!.CreateAsync(wanted, cancel);
-            return await DescribeAsync(pair, cancel);
-        }
-
-        // Only a directory that has changed needs it, and its source's time has changed with it.
-        if (
-            pair.Target!.Creator is not null
-            && (existing.Mode & OwnerBits) != OwnerBits
-            && existing.Modified != wanted.Modified
-        )
-            await pair.Target.SetAsync(existing.WithMode(existing.Mode | OwnerBits), existing, cancel);
-        return existing;
+        await pair.Unlock.Value;
+        await pair.Target!.CreateAsync(FindWanted(pair, null), cancel);
+        return await DescribeAsync(pair, cancel);
     }
+
+    /// <summary>Lets an ordinary user change the names in a directory whose mode forbids it.</summary>
+    private Task UnlockAsync(ISyncDirectory? parent, SyncEntry? directory, CancellationToken cancel) =>
+        parent?.Creator is null || directory is null || (directory.Mode & OwnerBits) == OwnerBits || options.IsDryRun
+            ? Task.CompletedTask
+            : parent.SetAsync(directory.WithMode(directory.Mode | OwnerBits), directory, cancel);
 
     private async Task SyncAllAsync(List<Pair> pairs, CancellationToken cancel)
     {
@@ -216,6 +222,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         {
             await using var bytes = isFile ? await pair.Source.ReadAsync(pair.Entry!, cancel) : null;
 
+            await pair.Unlock.Value;
             // A write through a link would change other names too.
             if (pair.Existing is { } old && !(isFile && old is { Kind: LocalKind.File, Shared: null }))
                 await pair.Target!.RemoveAsync(old, cancel);
@@ -264,6 +271,8 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             pair.Existing is null ? SyncAction.Create
             : first.Shared is not null && first.Shared == pair.Existing.Shared ? SyncAction.None
             : SyncAction.Replace;
+        if (action != SyncAction.None)
+            await pair.Unlock.Value;
         if (action == SyncAction.Replace && !options.IsDryRun)
             await pair.Target!.RemoveAsync(pair.Existing!, cancel);
         if (action != SyncAction.None && !options.IsDryRun)
@@ -282,7 +291,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             return null;
 
         var (known, directory, file) =
-            entry.Checksum == Checksum.None ? (old.Checksum, pair.Source, entry) : (entry.Checksum, pair.Target!, old);
+            entry.Checksum == Checksum.None
+                ? (old.Checksum, pair.Source, entry)
+                : (entry.Checksum, (ISyncSource)pair.Target!, old);
         if (entry.Size == 0 || known == Checksum.None || !ChecksumStream.Knows(known.Type))
             return entry.Size == 0;
 
@@ -307,8 +318,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     {
         if (IsDirectory(entry))
         {
-            if (directory.Creator is not null && (entry.Mode & OwnerBits) != OwnerBits && !options.IsDryRun)
-                await directory.SetAsync(entry.WithMode(entry.Mode | OwnerBits), entry, cancel);
+            await UnlockAsync(directory, entry, cancel);
             using var below = directory.Open(entry);
             foreach (var one in await below.ListAsync(cancel))
                 await RemoveAsync(below, one, cancel);
@@ -323,7 +333,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     /// <param name="Entry">Null: only the target has it.</param>
     /// <param name="Target">Null: a dry run has not created it.</param>
     private sealed record Pair(
-        ISyncDirectory Source,
+        ISyncSource Source,
         SyncEntry? Entry,
         ISyncDirectory? Target,
         SyncEntry? Existing,
@@ -333,6 +343,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         public bool IsTop { get; init; }
 
         public string Above { get; init; } = "";
+
+        /// <summary>Comes before a name in the target is changed.</summary>
+        public Lazy<Task> Unlock { get; init; } = new(Task.CompletedTask);
 
         public string Path => Target?.PathOf(Name) ?? $"{Above}/{Name}";
     }

@@ -7,16 +7,19 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`sync source target`: makes a tree in the namespace like one on this machine, or the other way.</summary>
+/// <summary>`sync source target`: makes a tree like another, into Eos and out of it.</summary>
 internal static class SyncCommand
 {
     private const string Description =
-        "Make a directory tree equal to another, between this machine and Eos. Only differences are copied, "
-        + "with owners, modes, times, links, POSIX ACLs and user attributes. To resume, run it again.";
+        "Make a directory tree equal to another: between this machine and Eos, or from S3 or XRootD into Eos. "
+        + "Only differences are copied, with their properties. To resume, run it again.";
 
     public static Command Build(Session session)
     {
-        var source = new Argument<string>("source") { Description = "A directory. Paths under /eos/ are in Eos." };
+        var source = new Argument<string>("source")
+        {
+            Description = "A local directory, one under /eos/, s3://BUCKET/PREFIX or root://HOST//PATH.",
+        };
         var target = new Argument<string>("target") { Description = "It is created if it is missing." };
         var delete = new Option<bool>("--delete") { Description = "Remove what the source does not have." };
         var checksum = new Option<bool>("--checksum")
@@ -37,6 +40,16 @@ internal static class SyncCommand
             DefaultValueFactory = _ => 32,
             HelpName = "n",
         };
+        var endpoint = new Option<string>("--endpoint")
+        {
+            Description = "The URL of the S3 server. The default is AWS_ENDPOINT_URL.",
+            HelpName = "url",
+        };
+        var owner = new Option<string>("--owner")
+        {
+            Description = "The owner of what comes from S3 or XRootD. Only root names one.",
+            HelpName = "uid:gid",
+        };
         var command = new Command("sync", Description)
         {
             source,
@@ -48,6 +61,8 @@ internal static class SyncCommand
             widen,
             map,
             jobs,
+            endpoint,
+            owner,
         };
         command.SetAction(
             async (parsed, cancel) =>
@@ -55,16 +70,25 @@ internal static class SyncCommand
                 session.Terminal.RequireLocalFiles();
                 Encryption.RequireNoSecret();
                 string[] typed = [parsed.GetValue(source)!, parsed.GetValue(target)!];
-                var (from, to) = (Place.Parse(typed[0]), Place.Parse(typed[1]));
+                var to = Place.Parse(typed[1]);
+                var isForeign =
+                    to.Kind == PlaceKind.Remote
+                    && (
+                        typed[0].StartsWith(S3Directory.Scheme, StringComparison.Ordinal)
+                        || XRootDDirectory.IsUrl(typed[0])
+                    );
+                var from = isForeign ? null : Place.Parse(typed[0]);
                 if (
-                    (from.Kind, to.Kind)
-                        is not ((PlaceKind.Local, PlaceKind.Remote) or (PlaceKind.Remote, PlaceKind.Local))
-                    || from.Query.Count + to.Query.Count > 0
+                    (from?.Kind, to.Kind)
+                        is not ((PlaceKind.Local or null, PlaceKind.Remote) or (PlaceKind.Remote, PlaceKind.Local))
+                    || (from?.Query.Count ?? 0) + to.Query.Count > 0
                 )
                     throw new EosException(
                         Errno.Invalid,
                         "one directory must be local, and one under /eos/, without a query"
                     );
+                if (!isForeign && (parsed.GetValue(owner) ?? parsed.GetValue(endpoint)) is not null)
+                    throw new EosException(Errno.Invalid, "--owner and --endpoint are for S3 and XRootD sources");
                 if (!OperatingSystem.IsLinux())
                     throw new EosException(Errno.NotSupported, "sync needs Linux");
                 if (parsed.GetValue(jobs) is < 1 or > 256)
@@ -77,14 +101,23 @@ internal static class SyncCommand
                     IsDryRun = parsed.GetValue(dryRun),
                     Widens = parsed.GetValue(widen),
                 };
-                await RootUrl.RequireOwnAsync(session, typed, cancel);
+                await RootUrl.RequireOwnAsync(session, isForeign ? typed[1..] : typed, cancel);
                 var creator = to.Kind == PlaceKind.Remote ? await FindCreatorAsync(session, cancel) : null;
-                using var sourceParent = OpenParent(session, from, null, out var sourceName);
+                var sourceName = "";
+                using var sourceParent = from is null
+                    ? Connect(
+                        typed[0],
+                        parsed.GetValue(endpoint),
+                        new(OwnerOf(parsed.GetValue(owner), creator), options.Widens)
+                    )
+                    : OpenParent(session, from, null, out sourceName);
                 using var targetParent = OpenParent(session, to, creator, out var targetName);
                 using var report = new SyncReport(session, options.IsDryRun || parsed.GetValue(verbose));
                 using var run = new SyncRun(options, report);
                 await run.RunAsync(sourceParent, sourceName, targetParent, targetName, cancel);
                 targetParent.Flush();
+                if (to.Kind == PlaceKind.Local && report.HasChanges && !options.IsDryRun && Directory.Exists(to.Path))
+                    LocalPath.Of(to.Path).Child(".").SyncFilesystem();
                 if (!session.Options.Silent)
                     report.PrintSummary();
                 return (int)report.Why;
@@ -92,6 +125,24 @@ internal static class SyncCommand
         );
         return command;
     }
+
+    private static ISyncSource Connect(string url, string? endpoint, BareEntries bare) =>
+        XRootDDirectory.IsUrl(url) ? XRootDDirectory.Connect(url, bare) : S3Directory.Connect(url, endpoint, bare);
+
+    /// <param name="creator">Null: the caller is root.</param>
+    private static Owner OwnerOf(string? given, Owner? creator) =>
+        given?.Split(':') switch
+        {
+            null => creator ?? default,
+            _ when creator is not null => throw new EosException(Errno.NotPermitted, "only root names an owner"),
+            [var user, var group]
+                when uint.TryParse(user, NumberStyles.None, CultureInfo.InvariantCulture, out var uid)
+                    && uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var gid) => new(
+                uid,
+                gid
+            ),
+            _ => throw new EosException(Errno.Invalid, "--owner takes two numbers, such as 1000:100"),
+        };
 
     private static string[] ReadLines(string? file)
     {

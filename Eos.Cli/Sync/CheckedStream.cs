@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using Eos.Cli.Copying;
+using Eos.Kernel;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>The bytes of a file at another server. It fails before its end if they are too few, or wrong.</summary>
+/// <param name="read">Reads from an offset.</param>
+/// <param name="close">Is called once.</param>
+internal sealed class CheckedStream(
+    string path,
+    long length,
+    Func<long, Memory<byte>, CancellationToken, ValueTask<int>> read,
+    Action close
+) : Stream, IObjectStream
+{
+    private ChecksumStream? _sum;
+    private long _position;
+    private bool _isClosed;
+
+    public ImmutableSortedDictionary<string, string> Attributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
+
+    /// <summary>What the server says of the bytes.</summary>
+    public Checksum Expected { get; init; } = Checksum.None;
+
+    /// <summary>Comes before the last bytes are returned, and may throw.</summary>
+    public Func<Task> BeforeEnd { get; init; } = () => Task.CompletedTask;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => length;
+
+    public override long Position
+    {
+        get => _position;
+        set => throw new NotSupportedException();
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        var wanted = buffer[..(int)Math.Min(buffer.Length, length - _position)];
+        if (wanted.IsEmpty)
+            return 0;
+        var count = await read(_position, wanted, cancellationToken);
+        if (count == 0)
+            throw new EosException(Errno.TryAgain, $"{path}: ends after {_position} of {length} bytes");
+        if (Expected != Checksum.None)
+            (_sum ??= ChecksumStream.Create(Expected.Type)).Append(wanted.Span[..count]);
+        if ((_position += count) < length)
+            return count;
+        await BeforeEnd();
+        return _sum is null || _sum.FinishValue() == Expected
+            ? count
+            : throw new EosException(Errno.InputOutput, $"{path}: does not have the checksum that its server says");
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) =>
+        throw new NotSupportedException("read asynchronously");
+
+    public override void Flush() => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing && !_isClosed)
+        {
+            _isClosed = true;
+            _sum?.Dispose();
+            close();
+        }
+
+        base.Dispose(disposing);
+    }
+}
+
+/// <summary>The owner and the modes of what comes from a source that has none.</summary>
+internal sealed record BareEntries(Api.Owner Owner, bool ArePublic)
+{
+    public SyncEntry Directory(string name) =>
+        new(name, LocalKind.Directory, 0, default, ArePublic ? 0x1edu : 0x1c0, Owner) { IsBare = true };
+
+    public SyncEntry File(string name, long size, DateTimeOffset modified) =>
+        new(
+            name,
+            LocalKind.File,
+            (ulong)size,
+            new Instant((modified - DateTimeOffset.UnixEpoch).Ticks * 100),
+            ArePublic ? 0x1a4u : 0x180,
+            Owner
+        )
+        {
+            IsBare = true,
+        };
+
+    public static SyncEntry Failed(string name, EosException failure) =>
+        new(name, LocalKind.Unknown, 0, default, 0, default) { Failure = failure };
+}

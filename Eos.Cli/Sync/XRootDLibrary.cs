@@ -1,0 +1,142 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Eos.Cli.Copying;
+using Eos.Kernel;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>
+/// The POSIX interface of XRootD's client library, which brings its logins and follows redirects. Its calls block, and
+/// fail with an <see cref="EosException"/> that names no URL.
+/// </summary>
+internal sealed unsafe partial class XRootDLibrary
+{
+    private const string Class = "_ZN14XrdPosixXrootd";
+
+    private static readonly Lazy<XRootDLibrary> Loaded = new(() => new XRootDLibrary());
+
+    private readonly nint _library;
+
+    private XRootDLibrary()
+    {
+        const int maxFiles = 1024,
+            objectSize = 256;
+        // The library's own defaults wait ten minutes for a server that is down.
+        _ = setenv("XRD_CONNECTIONWINDOW", "10", overwrite: 0);
+        _ = setenv("XRD_CONNECTIONRETRY", "2", overwrite: 0);
+        if (!NativeLibrary.TryLoad("libXrdPosix.so.3", out _library))
+            throw new EosException(
+                Errno.NotSupported,
+                "a root:// source needs libXrdPosix.so.3 of XRootD 5, which Debian has as libxrdposix3"
+            );
+        ((delegate* unmanaged<void*, int, int, int, void>)Export("C1Eiii"))(
+            NativeMemory.AllocZeroed(objectSize),
+            -maxFiles,
+            0,
+            0
+        );
+        ThreadPool.SetMinThreads(256, 1);
+    }
+
+    public static XRootDLibrary Instance => Loaded.Value;
+
+    /// <summary>From `struct stat` of 64-bit Linux.</summary>
+    public (bool IsDirectory, long Size, DateTimeOffset Modified) Stat(string url)
+    {
+        const int sizeAt = 48,
+            modifiedAt = 88;
+        var (status, modeAt) = (new byte[256], RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 24 : 16);
+        var stat = (delegate* unmanaged<byte*, byte*, int>)Export("4StatEPKcP4stat");
+        fixed (
+            byte* path = Terminated(url),
+                into = status
+        )
+            Check(stat(path, into));
+        return (
+            (LocalKind)(BitConverter.ToUInt16(status, modeAt) >> 12) == LocalKind.Directory,
+            BitConverter.ToInt64(status, sizeAt),
+            DateTimeOffset.FromUnixTimeSeconds(BitConverter.ToInt64(status, modifiedAt))
+        );
+    }
+
+    public List<string> List(string url)
+    {
+        const int nameAt = 19;
+        var open = (delegate* unmanaged<byte*, nint>)Export("7OpendirEPKc");
+        var read = (delegate* unmanaged<nint, byte*, byte**, int>)Export("11Readdir64_rEP11__dirstreamP8dirent64PS3_");
+        nint directory;
+        fixed (byte* path = Terminated(url))
+            directory = open(path);
+        Check(directory == 0 ? -1 : 0);
+        try
+        {
+            var names = new List<string>();
+            var entry = stackalloc byte[4096];
+            for (byte* found; ; names.Add(Marshal.PtrToStringUTF8((nint)(entry + nameAt))!))
+            {
+                Marshal.SetLastSystemError(0);
+                if (read(directory, entry, &found) is not 0 and var errno)
+                    throw Failure(errno);
+                if (found is null)
+                    return names.FindAll(name => name is not ("." or ".."));
+            }
+        }
+        finally
+        {
+            ((delegate* unmanaged<nint, int>)Export("8ClosedirEP11__dirstream"))(directory);
+        }
+    }
+
+    /// <returns>None: the server has none, or none of a known type.</returns>
+    public Checksum AskChecksum(string url)
+    {
+        var (answer, modified) = (new byte[512], 0L);
+        var query = (delegate* unmanaged<byte*, long*, byte*, int, int>)Export("11QueryChksumEPKcRlPci");
+        fixed (
+            byte* path = Terminated(url),
+                into = answer
+        )
+            if (query(path, &modified, into, answer.Length - 1) <= 0)
+                return Checksum.None;
+        return
+            Encoding.ASCII.GetString(answer).Split(['\0', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
+                is [var name, var hex]
+            && ChecksumNames.TryParse(name, out var type)
+            && type is ChecksumType.Adler32 or ChecksumType.Crc32C or ChecksumType.Md5
+            ? new Checksum(type, hex.ToLowerInvariant().PadLeft(8, '0'))
+            : Checksum.None;
+    }
+
+    public int OpenToRead(string url)
+    {
+        var open = (delegate* unmanaged<byte*, int, uint, nint, int>)Export("4OpenEPKcijP16XrdPosixCallBack");
+        fixed (byte* path = Terminated(url))
+            return (int)Check(open(path, 0, 0, 0));
+    }
+
+    public int Read(int file, long offset, Span<byte> into)
+    {
+        var read = (delegate* unmanaged<int, byte*, nuint, long, nint>)Export("5PreadEiPvml");
+        fixed (byte* bytes = into)
+            return (int)Check(read(file, bytes, (nuint)into.Length, offset));
+    }
+
+    public void Close(int file) => ((delegate* unmanaged<int, int>)Export("5CloseEi"))(file);
+
+    private static byte[] Terminated(string text) => [.. Encoding.UTF8.GetBytes(text), 0];
+
+    private static long Check(long result) => result >= 0 ? result : throw Failure(Marshal.GetLastSystemError());
+
+    private static EosException Failure(int errno) =>
+        new(
+            errno is (int)Errno.NoEntry or (int)Errno.AccessDenied or (int)Errno.NotPermitted
+                ? (Errno)errno
+                : Errno.InputOutput,
+            Marshal.GetPInvokeErrorMessage(errno)
+        );
+
+    private nint Export(string name) => NativeLibrary.GetExport(_library, Class + name);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int setenv(string name, string value, int overwrite);
+}

@@ -1,0 +1,152 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>`eos sync` between local trees and three nodes, compared by rsync.</summary>
+public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstance>
+{
+    private const string Tree = """
+        mkdir -p in/d/e in/empty in/closed; cd in; head -c 3000000 /dev/urandom > d/large; : > none
+        for name in a 'b c' $'line\nbreak' $'\xe9' -x; do echo "$name" > "./$name"; done; echo secret > d/private
+        ln a d/e/hard; ln -s ../a d/link; ln -s pid:1 odd; mkfifo pipe; mknod null c 1 3; echo x > closed/f
+        chown 4001:4002 a d/private d/e; chown -h 4003 d/link; chmod 600 d/private; chmod 4751 ./-x; chmod 3775 d/e
+        python3 - <<'END'
+        import os, struct
+        entries = (1, 6, -1), (2, 4, 4005), (4, 0, -1), (0x10, 4, -1), (0x20, 0, -1)
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *one) for one in entries)
+        os.setxattr("b c", "system.posix_acl_access", acl); os.setxattr("empty", "system.posix_acl_default", acl)
+        os.setxattr("d", "user.acl", b"z:rwx"); os.setxattr("a", "user.a b=c", bytes(range(256)) * 4)
+        END
+        chmod 555 closed; touch -d 1960-01-01 none; touch -hd @1234567890.123456789 d/link d; cd ..
+        trap 'rm -rf in out' EXIT
+        same() { is "" "$(rsync -naHAXci --modify-window=-1 --delete "$1/" "$2/")"; }
+        """;
+
+    [FuseFact("python3", "rsync")]
+    public Task A_tree_goes_in_and_out_again_and_a_second_run_changes_nothing() =>
+        eos.RunAsync(
+            $$"""
+            {{Tree}}
+            eos sync in $E/t --dry-run | grep -x "create $E/t/d/e/hard"; test ! -e $A/t
+            eos sync in $E/t; eos sync $E/t out; same in out
+            changes() { find $A/t out -printf '%C@ %p\n' | md5sum; }; before=$(changes)
+            for how in "" --checksum; do
+                is "" "$(eos sync in $E/t $how -v | grep -v ' unchanged' || true)"
+                is "" "$(eos sync $E/t out $how -v | grep -v ' unchanged' || true)"
+            done
+            sleep 1.1; is "$before" "$(changes)"
+            fails denied as 4005 cat $A/t/d/private; is 'b c' "$(as 4005 cat "$A/t/b c")"
+            fails denied as 4006 touch $A/t/d/f
+
+            cd in; echo more >> a; rm d/large pipe; mkdir pipe; chmod 640 none; rm -r empty; echo file > empty
+            rm d/e/hard; cp -p a d/e/hard; ln -sf other odd
+            touch -r 'b c' ../time; echo 'B C' > 'b c'; touch -r ../time 'b c'; cd ..
+            fails '--delete replaces it' eos sync in $E/t; test -e $A/t/d/large
+            eos sync in $E/t --delete --checksum; eos sync $E/t out --delete --checksum; same in out
+            """
+        );
+
+    [FuseFact("rsync")]
+    public Task A_killed_run_is_resumed() =>
+        eos.RunAsync(
+            """
+            for d in $(seq 20); do mkdir -p in/$d; (cd in/$d; seq 30 | split -l 1); done
+            for pair in "in $E/t" "$E/t out"; do
+                eos sync $pair -v --jobs 2 > log & soon grep -q /xa log; kill -9 $! || true; wait $! || true
+                eos sync $pair; rm log
+            done
+            is "" "$(rsync -naci --delete in/ out/)"
+            """
+        );
+
+    [FuseFact]
+    public Task Nothing_is_deleted_for_a_failure_and_no_access_is_widened() =>
+        eos.RunAsync(
+            """
+            mkdir -p in/d nothing; echo text > in/d/f; echo secret > in/private; echo team > in/group
+            chmod 600 in/private; chmod 640 in/group; chown -R 4001:4002 in
+            eos -r 4001 4001 sync in $E/own; is "600 600" "$(stat -c %a $A/own/private $A/own/group | xargs)"
+            fails 'would remove everything' eos sync nothing $E/own --delete
+            chmod 0 $A/own/d; mkdir -p out/d; echo kept > out/d/f
+            fails "$E/own/d" eos -r 4001 4001 sync $E/own out --delete; is kept "$(cat out/d/f)"
+
+            printf 'user 4001 4007 # ann\r\n' > map; eos sync in $E --map map; is 777 "$(stat -c %a $B)"
+            is "4007 4002" "$(stat -c '%u %g' $A/private)"; fails denied as 4005 cat $A/private
+            eos attr set 'sys.acl=u:4005:!r' $E/d
+            fails '--widen copies it' eos sync $E back; test ! -e back/d; eos sync $E back --widen; test -e back/d/f
+            echo 'user ann 5' > map; fails 'line 1' eos sync in $E --map map; fails 'must be local' eos sync in out
+            """
+        );
+
+    [FuseFact]
+    public Task A_file_is_replaced_in_a_directory_that_its_owner_may_not_change() =>
+        eos.RunAsync(
+            """
+            mkdir -p in/d; echo one > in/d/f; chmod 555 in/d; chown -R 4001:4001 in
+            eos -r 4001 4001 sync in $E/t; echo longer > in/d/f; eos -r 4001 4001 sync in $E/t
+            is "longer 555" "$(cat $B/t/d/f) $(stat -c %a $B/t/d)"
+            """
+        );
+
+    [FuseFact]
+    public Task A_sync_makes_versions_fills_the_bin_and_stops_at_the_quota() =>
+        eos.RunAsync(
+            """
+            mkdir in; echo one > in/f; echo gone > in/g; chown -R 4001:4001 in
+            sync() { eos -r 4001 4001 sync in $E "$@"; }
+            eos chown 4001:4001 $E; eos attr set sys.versioning=3 $E; eos recycle config --add-bin $E; sync
+            echo second > in/f; rm in/g; sync --delete
+            is 1 "$(eos ls "$E/.sys.v#.f" | wc -l)"; eos recycle ls --all -m | grep "restore-path=$E/g"
+            eos quota set -u 4001 -v 100k -p $E --enforce; head -c 300000 /dev/zero > in/f; chown 4001 in/f
+            refused() { ! sync 2> said && grep -i quota said; }; refused; is second "$(cat $B/f)"
+            """
+        );
+
+    [FuseFact("curl")]
+    public Task A_bucket_comes_in_with_metadata_and_tags_and_stays_private() =>
+        eos.RunAsync(
+            """
+            eval "export $(eos s3 key add | grep -o 'AWS_\(ACCESS_KEY_ID\|SECRET_ACCESS_KEY\)=\S*' | xargs)"
+            export AWS_ENDPOINT_URL=http://$(eos status | grep -oPm1 ' s3=\K\S+') NO_PROXY='*' no_proxy='*'
+            s3() { curl -fsS --aws-sigv4 aws:amz:us-east-1:s3 -u $AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY \
+                -H x-amz-content-sha256:UNSIGNED-PAYLOAD "${@:2}" "$AWS_ENDPOINT_URL/$1"; }
+            s3 old -X PUT; s3 new -X PUT; head -c 3000000 /dev/urandom > large; echo text > small
+            s3 old/d/large -T large; s3 old/a%20b%2Bc -T small; s3 old/empty/ -X PUT -d ''
+            s3 old/f -T small -H x-amz-meta-color:red -H x-amz-tagging:k=v -H content-type:text/x-own
+            eos sync s3://old $E/t --owner 4001:4002; cmp large $A/t/d/large; is text "$(cat "$A/t/a b+c")"
+            is "4001 700 4001 600" "$(stat -c '%u %a' $A/t/empty $A/t/f | xargs)"
+            eos sync s3://old $E/t | grep '^0 created, 0 replaced, 0 updated, 0 removed'
+            eos sync s3://old/ /eos/dev/s3/new
+            heads() { s3 $1/f -I | grep -i '^etag\|^x-amz-meta\|^content-type' | sort; }
+            is "$(heads old)" "$(heads new)"; heads new | grep red; s3 'new/f?tagging=' | grep '<Value>v<'
+
+            s3 old/f -X DELETE; s3 old/d -T small; fails 'a folder has its name' eos sync s3://old $E/t --delete
+            test ! -e $A/t/f; cmp large $A/t/d/large
+            fails 'no key has this prefix' eos sync s3://old/none $E/t --delete
+            AWS_SECRET_ACCESS_KEY=wrong fails 'errc=13' eos sync s3://old $E/t --delete; test -e $A/t/d/large
+            AWS_ENDPOINT_URL= fails 'needs --endpoint' eos sync s3://old $E/t
+            """
+        );
+
+    [FuseFact("xrootd", "python3")]
+    public Task A_tree_comes_in_from_a_server_of_XRootD() =>
+        eos.RunAsync(
+            """
+            mkdir -p old/t/d/empty old/t/closed run; head -c 3000000 /dev/urandom > old/t/d/large; : > old/t/none
+            echo text > 'old/t/a b'; echo text > old/t/closed/f; touch -d 2020-01-01 old/t/d/large
+            chown -R 4001 old run
+            port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+            printf '%s\n' "oss.localroot $L/old" "all.export /" "all.adminpath $L/run" "all.pidpath $L/run" \
+                "xrootd.chksum adler32" "xrd.port $port" > run/conf
+            setpriv --reuid 4001 --regid 4001 --clear-groups xrootd -c run/conf > log 2>&1 & trap "kill -9 $!" EXIT
+            soon grep -q 'initialization completed' log; url=root://127.0.0.1:$port//t
+
+            eos sync $url $E/t --widen; diff -r old/t $A/t; is 644 "$(stat -c %a $A/t/none)"
+            is "$(stat -c %Y old/t/d/large)" "$(stat -c %Y $A/t/d/large)"
+            eos sync $url $E/t --checksum | grep '^0 created, 0 replaced, 0 updated, 0 removed'
+            chmod 0 old/t/closed; rm old/t/none; fails "$url/closed" eos sync "$url?authz=secret" $E/t --delete
+            test -e $B/t/closed/f; test ! -e $B/t/none; [[ $said != *secret* ]]
+            fails 'errc=2' eos sync $url/missing $E/t --delete
+            """
+        );
+}
