@@ -17,6 +17,9 @@ internal enum ErrorReason
     None = 0,
     WebDavLock = 1,
     ObjectLock = 2,
+
+    /// <summary>Unlike a read-only disk, it is no reason to retry.</summary>
+    ReadOnlyTree = 3,
 }
 
 /// <summary>

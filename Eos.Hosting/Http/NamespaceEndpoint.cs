@@ -100,6 +100,7 @@ internal sealed class NamespaceEndpoint(
         (refusal.Why, method) switch
         {
             _ when refusal.Reason == ErrorReason.WebDavLock => StatusCodes.Status423Locked,
+            _ when refusal.Reason == ErrorReason.ReadOnlyTree => StatusCodes.Status403Forbidden,
             (Errno.NoEntry, "PUT" or "MKCOL") when isDav => StatusCodes.Status409Conflict,
             _ => null,
         };

@@ -308,7 +308,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     }
 
     /// <returns>Null: the file is gone, or closed to the client.</returns>
-    /// <exception cref="EosException">EIO: the mount is fenced.</exception>
+    /// <exception cref="EosException">EIO: the mount is fenced. EROFS: the file is in a mirror.</exception>
     private async Task<FileHeld?> TryAskAsync(EosClient client, HoldKind kind, Rights needs)
     {
         if (!IsOn)
@@ -340,7 +340,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             ForgetDelegation();
             throw;
         }
-        catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
+        catch (EosException refusal) when (refusal.Why is not (Errno.NoNetwork or Errno.ReadOnly))
         {
             return null;
         }

@@ -117,6 +117,7 @@ internal sealed record MirrorView(
             .Add("failed", Status.Failed)
             .Add("differences", Status.Differences)
             .Add("conflicts", Status.Conflicts)
+            .Add("contact", (ulong)Status.ContactAt)
             .Add("kept", MirrorSettings.DirectoryOf(instance, Id))
             .Add("error", Status.Error);
 }

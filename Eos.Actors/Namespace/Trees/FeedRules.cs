@@ -124,6 +124,8 @@ internal static class FeedRules
             var isChanged =
                 (self.Owner, self.Mode, self.SetIds) != (changed.Owner, changed.Mode, changed.SetIds)
                 || !MirroredAttributes.AreEqual(self.Attributes, changed.Attributes)
+                || self.Attributes.GetValueOrDefault(AttributeRules.LinkKey)
+                    != changed.Attributes.GetValueOrDefault(AttributeRules.LinkKey)
                 || (
                     self.Times.Modified != changed.Times.Modified
                     && decision.Events.Any(e => e is PosixProtocol.TimesSet or TreeProtocol.DirectoryCopied)

@@ -95,7 +95,10 @@ internal static class TreeRules
                 TreeState.Demoted => "the tree is demoted",
                 _ => "the tree is no mirror any more",
             }
-        );
+        )
+        {
+            Reason = ErrorReason.ReadOnlyTree,
+        };
         return message switch
         {
             CommitMove or HardLinkProtocol.CommitLink => MoveRules.Abort((IMove)message, refusal, facts),

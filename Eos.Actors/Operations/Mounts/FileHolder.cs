@@ -49,8 +49,8 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
     {
         var command = CommandFor(Op, directory, path?.Name ?? "", file, request.Kind, Facts);
         var reply = await AskAsync(command with { HasChanges = request.HasChanges });
-        if (reply is DirectoryProtocol.Refused { Why: Errno.InputOutput } fenced)
-            return Refuse(fenced.Refusal);
+        if (reply is DirectoryProtocol.Refused { Why: Errno.InputOutput or Errno.ReadOnly } refused)
+            return Refuse(refused.Refusal);
         if (reply is not OpenStateProtocol.Held { File: var held })
             return new Unknown(Op, "the file is being renamed or replaced");
         if (

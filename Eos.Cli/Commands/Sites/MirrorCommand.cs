@@ -11,7 +11,7 @@ namespace Eos.Cli.Commands;
 internal static class MirrorCommand
 {
     private const int MaxCredentialBytes = 64 << 10,
-        PollsForPromotion = 150;
+        MaxPolls = 150;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -21,7 +21,7 @@ internal static class MirrorCommand
             Linking(
                 session,
                 "add",
-                "Make a directory follow a tree of another instance. It is created if it is missing."
+                "Make an empty directory follow a tree of another instance. It is created if it is missing."
             ),
             Status(session),
             Verify(session),
@@ -97,17 +97,36 @@ internal static class MirrorCommand
                 {
                     await session.Client.AdministerAsync("mirror", "check", paths, options, cancel);
                     await session.Client.MakeDirectoryAsync(path, parents: true, cancel: cancel);
+                    await foreach (var _ in session.Client.ListAsync(path, cancel: cancel))
+                        throw new EosException(Errno.NotEmpty, $"{path}: a new mirror needs an empty directory");
                     await TreeCommand.AddAsync(session, path, cancel);
                 }
-
-                Reports.WriteLines(
-                    session.Out,
-                    (await session.Client.AdministerAsync("mirror", verb, paths, options, cancel)).Lines
-                );
+                var report = await session.Client.AdministerAsync("mirror", verb, paths, options, cancel);
+                if (verb == "add")
+                    await RequireSourceAsync(session, path, cancel);
+                Reports.WriteLines(session.Out, report.Lines);
                 return 0;
             }
         );
         return command;
+    }
+
+    /// <summary>Waits for the master's first contact, and removes a mirror whose source fails it.</summary>
+    private static async Task RequireSourceAsync(Session session, string path, CancellationToken cancel)
+    {
+        for (var polls = 0; polls < MaxPolls; polls++)
+        {
+            var status = (await session.Client.AdministerAsync("mirror", "status", [path], null, cancel)).Records[0];
+            if (status.ValueOf("error") is { Length: > 0 } error && status.ValueOf("failed") == "0")
+            {
+                await session.Client.AdministerAsync("mirror", "rm", [path], null, cancel);
+                await session.Client.AdministerAsync("tree", "rm", [path], null, cancel);
+                throw new EosException(Errno.Invalid, $"the source cannot be followed: {error}");
+            }
+            if (status.ValueOf("contact") != "0")
+                return;
+            await Task.Delay(PollInterval, cancel);
+        }
     }
 
     private static Command Verify(Session session)
@@ -175,7 +194,7 @@ internal static class MirrorCommand
                         Reports.WriteLines(session.Out, report.Lines);
                         return 0;
                     }
-                    catch (EosException early) when (early.Why == Errno.TryAgain && polls < PollsForPromotion)
+                    catch (EosException early) when (early.Why == Errno.TryAgain && polls < MaxPolls)
                     {
                         progress.ShowWaiting(PlainText.OneLine(early.Message));
                         await Task.Delay(PollInterval, cancel);

@@ -136,6 +136,11 @@ internal static class TreeCommand
     public static async Task<string> AddAsync(Session session, string directory, CancellationToken cancel)
     {
         var path = session.Path(directory);
+        while (
+            (await session.Client.AdministerAsync("tree", "ls", [path], null, cancel)).Records is [var old]
+            && old.ValueOf("state") == "ending"
+        )
+            await Task.Delay(PollInterval, cancel);
         await session.Client.AdministerAsync("tree", "add", [path], null, cancel);
         using var progress = new ProgressLine(session);
         while (

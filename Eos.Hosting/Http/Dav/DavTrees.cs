@@ -102,9 +102,9 @@ internal static class DavTrees
             "multistatus",
             (
                 from failure in failures
-                let status = failure.Error.Reason == ErrorReason.WebDavLock
-                    ? StatusCodes.Status423Locked
-                    : HttpFailure.StatusOf(failure.Error.Why)
+                let status = failure.Error.Reason == ErrorReason.WebDavLock ? StatusCodes.Status423Locked
+                : failure.Error.Reason == ErrorReason.ReadOnlyTree ? StatusCodes.Status403Forbidden
+                : HttpFailure.StatusOf(failure.Error.Why)
                 select new XElement(
                     DavXml.Dav + "response",
                     DavXml.Href(failure.Path),

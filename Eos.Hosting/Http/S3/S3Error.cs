@@ -39,6 +39,7 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
         {
             Errno.NoEntry => (404, "NoSuchKey"),
             Errno.NotPermitted or Errno.AccessDenied or Errno.KeyExpired => (403, "AccessDenied"),
+            Errno.ReadOnly when refusal.Reason == ErrorReason.ReadOnlyTree => (403, "AccessDenied"),
             Errno.QuotaExceeded => (403, "QuotaExceeded"),
             Errno.NoMedium => (403, "InvalidObjectState"),
             Errno.Invalid => (400, "InvalidArgument"),

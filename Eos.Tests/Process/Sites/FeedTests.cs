@@ -64,6 +64,30 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             """
         );
 
+    [FuseFact("curl")]
+    public Task A_mirror_needs_a_source_and_refuses_writers_at_once() =>
+        eos.RunAsync(
+            $$"""
+            {{Functions}}
+            mkdir -p $A/t/d; echo text > $A/t/f; eos tree add $E/t; token() { eos token --tree --owner root "$@"; }
+            token --path $E/t/ --expires 1d > token; add() { eos mirror add $E/$1 --from http://$(port http) "${@:2}"; }
+            fails 'needs an empty directory' add t $E/t --token-file token
+            fails 'cannot be followed' add copy $E/t/d --token-file token; add copy $E/t --token-file token
+            soon test -s $B/copy/f; fails Read-only bash -c "echo more >> $B/copy/f"
+            fails Read-only truncate -s 0 $B/copy/f; fails Read-only touch $B/copy/new; is text "$(cat $B/copy/f)"
+            bearer="Authorization: Bearer $(token --path $E/copy/ --permission rwx --expires 1d)"
+            status() { curl -sL -o /dev/null -w '%{http_code} ' -H "$bearer" "$@"; }; url=$(port http)$E/copy
+            is "403 403 403 " "$(status -T token $url/g; status -X DELETE $url/f; status -X MKCOL $url/e)"
+
+            eos mkdir $E/rules; eos attr set 'sys.acl=u:4005:!r' $E/rules; eos attr link $E/rules $E/t/d
+            denies() { eos attr ls $E/copy/d | grep 'u:4005:!r'; }; soon denies
+
+            exec 3>> $A/t/f; echo buffered >&3; sync $A/t/f; eos mirror demote $E/t
+            fails Read-only bash -c "echo late >&3 && sync $A/t/f"; exec 3>&-; eos mirror promote $E/copy
+            is "text buffered" "$(xargs < $B/copy/f)"; eos mirror rm $E/copy
+            """
+        );
+
     [FuseFact("curl", "python3")]
     public Task A_bucket_notifies_its_webhook_at_least_once_and_fails_no_rename() =>
         eos.RunAsync(
