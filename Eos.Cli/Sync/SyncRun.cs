@@ -25,7 +25,13 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     private const uint OwnerBits = 0x1c0,
         OwnerReads = 0x140;
 
+    private const int MaxSmallSize = 64 << 10,
+        SmallPerJob = 4;
+
     private readonly SemaphoreSlim _jobs = new(options.Jobs);
+
+    /// <summary>Small files travel in batches, which more of them fill better.</summary>
+    private readonly SemaphoreSlim _smallJobs = new(SmallPerJob * options.Jobs);
 
     /// <summary>Directories that may be walked beside their siblings.</summary>
     private readonly SemaphoreSlim _walks = new(Math.Max(1, options.Jobs / 4));
@@ -55,6 +61,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     public void Dispose()
     {
         _jobs.Dispose();
+        _smallJobs.Dispose();
         _walks.Dispose();
     }
 
@@ -180,13 +187,14 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             foreach (var pair in pairs)
             {
                 var isWalk = pair.Entry is { } entry && IsDirectory(entry);
+                var jobs = pair.Entry is { Size: <= MaxSmallSize } ? _smallJobs : _jobs;
                 if (!isWalk)
-                    await _jobs.WaitAsync(cancel);
+                    await jobs.WaitAsync(cancel);
                 if (isWalk && !await _walks.WaitAsync(0, cancel))
                     await SyncAsync(pair, cancel);
                 else
-                    running.Add(RunAsync(pair, isWalk ? _walks : _jobs));
-                if (running.Count > 2 * options.Jobs)
+                    running.Add(RunAsync(pair, isWalk ? _walks : jobs));
+                if (running.Count > 2 * SmallPerJob * options.Jobs)
                     running.RemoveAll(task => task.IsCompletedSuccessfully);
                 if (running.Exists(task => task.IsFaulted))
                     break;

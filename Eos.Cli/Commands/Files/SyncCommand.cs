@@ -36,7 +36,7 @@ internal static class SyncCommand
         };
         var jobs = new Option<int>("--jobs")
         {
-            Description = "The number of files to copy in parallel.",
+            Description = "The number of files to copy in parallel, or four times as many small ones.",
             DefaultValueFactory = _ => 32,
             HelpName = "n",
         };
