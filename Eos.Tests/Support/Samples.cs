@@ -30,6 +30,8 @@ public static class Samples
             return random.NextDouble() * 1000;
         if (type == typeof(TimeSpan))
             return TimeSpan.FromTicks(random.NextInt64(TimeSpan.TicksPerDay));
+        if (type == typeof(DateTimeOffset))
+            return DateTimeOffset.UnixEpoch.AddSeconds(random.Next());
         if (type == typeof(Guid))
         {
             var bytes = new byte[16];
@@ -93,7 +95,7 @@ public static class Samples
             return true;
         if (a is null || b is null || a.GetType() != b.GetType())
             return false;
-        if (a is string || a.GetType().IsPrimitive || a.GetType().IsEnum || a is Guid or TimeSpan)
+        if (a is string || a.GetType().IsPrimitive || a.GetType().IsEnum || a is Guid or TimeSpan or DateTimeOffset)
             return a.Equals(b);
         if (a is ReadOnlyMemory<byte> some && b is ReadOnlyMemory<byte> other)
             return some.Span.SequenceEqual(other.Span);

@@ -36,7 +36,7 @@ internal static class FeedProtocol
             r.Flag(4),
             r.UInt(5),
             r.UInt(6),
-            new DateTimeOffset(r.Int(7), TimeSpan.Zero)
+            new DateTimeOffset(Math.Clamp(r.Int(7), 0, DateTime.MaxValue.Ticks), TimeSpan.Zero)
         )
         {
             From = r.Text(8),
