@@ -185,8 +185,13 @@ internal sealed class SharedFiles(DirectorySession session)
             OnlyNew: false
         ));
 
+    /// <summary>What a mirror has set aside counts too: users cannot reach it, and it lies in no tree.</summary>
     private bool IsInBin(EosPath? path) =>
-        path is not null && RecycleBin.IsInside(path, RecycleBin.Root(session.Facts.Settings.Instance));
+        path is not null
+        && (
+            RecycleBin.IsInside(path, RecycleBin.Root(session.Facts.Settings.Instance))
+            || RecycleBin.IsInside(path, RecycleBin.RootOfMirrors(session.Facts.Settings.Instance))
+        );
 
     /// <returns>False: the name has gone, or the file.</returns>
     private async Task<bool> MoveAsync(Home home, NamespaceIndex.Spot name)

@@ -91,7 +91,8 @@ internal sealed record MirrorSettings(ImmutableArray<string> Endpoints, string P
             : null;
 
     /// <summary>Where a mirror keeps what it has replaced, and its conflicts.</summary>
-    public static string DirectoryOf(string instance, DirectoryId tree) => $"/eos/{instance}/proc/mirror/{tree.Value}";
+    public static string DirectoryOf(string instance, DirectoryId tree) =>
+        $"{RecycleBin.RootOfMirrors(instance)}/{tree.Value}";
 
     public Revision Into(Revision revision, DirectoryId tree) =>
         revision.And(Section, TreeSettings.KeyOf(tree), JsonSerializer.Serialize(this));

@@ -27,7 +27,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     /// <summary>Of what a mirror has set aside: where it was.</summary>
     public const string PathKey = "sys.mirror.path";
 
-    private const int MaxKeptName = 50;
+    private const int MaxKeptName = 50,
+        MaxDuplicates = 16;
 
     private static readonly VirtualIdentity Mirror = new(
         Caller.Root with
@@ -178,16 +179,17 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return true;
     }
 
-    /// <summary>Takes back what was set aside.</summary>
+    /// <summary>Takes back what was set aside last with the key. An older copy may lack the file's hard links.</summary>
     /// <returns>Null: nothing there has the key.</returns>
     public async Task<TreeEntry?> FetchAsync(DirectoryId[] asides, string key, TreeName to)
     {
         foreach (var aside in asides)
         {
             if (
-                await AskAsync(new DirectoryProtocol.ReadPage(aside, Facts.NewOp(), key, 1))
-                    is DirectoryProtocol.Page { Entries: [{ Name: var name }] }
-                && name.StartsWith(key, StringComparison.Ordinal)
+                await AskAsync(new DirectoryProtocol.ReadPage(aside, Facts.NewOp(), key, MaxDuplicates))
+                    is DirectoryProtocol.Page page
+                && page.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal))
+                    is { Name: var name }
                 && await TryMoveAsync(new(aside, name), key, to) is { } entry
             )
                 return entry;

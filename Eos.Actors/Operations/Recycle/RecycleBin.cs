@@ -45,6 +45,9 @@ public static class RecycleBin
     public static EosPath Root(string instance) =>
         EosPath.Root.Child("eos").Child(instance).Child("proc").Child("recycle");
 
+    /// <summary>Where mirrors keep what they have replaced or removed.</summary>
+    internal static EosPath RootOfMirrors(string instance) => Root(instance).Parent.Child("mirror");
+
     public static bool IsInside(EosPath path, EosPath root) =>
         path.Names.Length >= root.Names.Length
         && path.Names.AsSpan(0, root.Names.Length).SequenceEqual(root.Names.AsSpan());

@@ -23,16 +23,16 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         KeepReplaced = TimeSpan.FromDays(7),
         VerifyInterval = TimeSpan.FromDays(7);
 
-    private MirrorBook? _book;
+    private MirrorProgress? _progress;
     private MirrorSource? _source;
     private MirrorFiles? _files;
     private TimeSpan _retryInterval = IdleInterval;
     private Instant _retriedAt;
     private Instant _expiredAt;
 
-    private MirrorBook Book => _book!;
+    private MirrorProgress Progress => _progress!;
 
-    private MirrorStatus Status => Book.Status;
+    private MirrorStatus Status => Progress.Status;
 
     private MirrorSource Source =>
         _source ??= new MirrorSource(
@@ -44,14 +44,14 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
-        _book ??= await MirrorBook.OpenAsync(parts, top, settings.Number);
+        _progress ??= await MirrorProgress.OpenAsync(parts, top, settings.Number);
         try
         {
             var pause =
                 settings.IsPaused ? IdleInterval
                 : tree.State == TreeState.Following ? await FollowAsync(cancel)
                 : await WatchAsync(cancel);
-            await Book.SaveAsync();
+            await Progress.SaveAsync();
             await ExpireAsync(cancel);
             return pause;
         }
@@ -59,8 +59,8 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         {
             var notice = _source is { Notice.Length: > 0 } ? _source.Notice : failure.Message;
             await DisposeAsync();
-            Book.Change(status => status with { IsInSync = false, IsDrained = false });
-            await Book.SaveAsync(notice);
+            Progress.Change(status => status with { IsInSync = false, IsDrained = false });
+            await Progress.SaveAsync(notice);
             return IdleInterval;
         }
     }
@@ -75,8 +75,8 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
     private async Task<TimeSpan> WatchAsync(CancellationToken cancel)
     {
         var term = tree.State == TreeState.Writable ? (await Source.ReadChangesAsync("", cancel)).Term : 0;
-        Book.Change(status => status with { PeerTerm = Math.Max(status.PeerTerm, term) });
-        await Book.SaveAsync();
+        Progress.Change(status => status with { PeerTerm = Math.Max(status.PeerTerm, term) });
+        await Progress.SaveAsync();
         if (term > tree.Term)
             await parts.ChangeAsync(
                 top,
@@ -95,7 +95,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         _files ??= new MirrorFiles(
             parts,
             Source,
-            Book,
+            Progress,
             await OpenAsync("replaced", cancel),
             await OpenAsync("conflicts", cancel)
         );
@@ -107,8 +107,8 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
 
         using (var pass = new MirrorPass(_files, top, isWalk: false, cancel))
             await pass.LookAsync(changes.Rows.SelectMany(NamesOf).Concat(TakeRetries()));
-        var isInSync = !changes.Page.HasMore && Book.Failures.Count == 0;
-        Book.Change(status =>
+        var isInSync = !changes.Page.HasMore && Progress.Failures.Count == 0;
+        Progress.Change(status =>
             status with
             {
                 Cursor = changes.Page.Cursor,
@@ -126,7 +126,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
                 Status.Verifications < settings.Verifications || askedAt - Status.WalkedAt > VerifyInterval.TotalSeconds
             )
         )
-            Book.Change(BeginWalk);
+            Progress.Change(BeginWalk);
         if (Status.Walk > Status.CompleteWalk)
             await WalkAsync(changes.Tree, parts.Now + WalkSlice, cancel);
         return changes.Rows.IsEmpty && Status.Walk == Status.CompleteWalk ? PollInterval : TimeSpan.Zero;
@@ -144,14 +144,14 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
     private static IEnumerable<TreeName> NamesOf(FeedRow row) =>
         row switch
         {
-            { Kind: ChangeKind.Arrived } => [row.At with { Name = MirrorBook.Listing }],
+            { Kind: ChangeKind.Arrived } => [row.At with { Name = MirrorProgress.Listing }],
             { From: { Name.Length: > 0 } from } => [from, row.At],
             _ => [row.At],
         };
 
     private List<TreeName> TakeRetries()
     {
-        if (Book.Failures.Count == 0)
+        if (Progress.Failures.Count == 0)
             (_retriedAt, _retryInterval) = (parts.Now, IdleInterval);
         if (parts.Now - _retriedAt < _retryInterval)
             return [];
@@ -159,7 +159,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
             parts.Now,
             _retryInterval < MaxRetryInterval ? _retryInterval * 1.5 : _retryInterval
         );
-        return [.. Book.Failures];
+        return [.. Progress.Failures];
     }
 
     /// <summary>Without a cursor that the feed can serve, it takes a new one and asks for a walk.</summary>
@@ -183,7 +183,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
                 "the source was restored or replaced, so this copy may be the better one: "
                     + "run 'eos mirror promote --force' or 'eos mirror follow'"
             );
-        Book.Change(status =>
+        Progress.Change(status =>
             status with
             {
                 Source = source,
@@ -192,7 +192,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
             }
         );
         if (isStale || Status.Cursor.Length == 0)
-            Book.Change(status =>
+            Progress.Change(status =>
                 (isStale ? BeginWalk(status) : status) with
                 {
                     Cursor = changes.Page.Cursor,
@@ -210,14 +210,14 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
     {
         // The source checks here that the path is a tree's top, before anything is set aside.
         await Source.DescribeAsync([new(source, "")], isListing: false, cancel);
-        await Book.SaveAsync();
+        await Progress.SaveAsync();
         using var pass = new MirrorPass(_files!, top, isWalk: true, cancel) { Deadline = deadline };
         var walk = pass.WalkAsync(source, top, isKnown: deadline is not null);
         try
         {
             using var progress = new PeriodicTimer(IdleInterval);
             while (await Task.WhenAny(walk, progress.WaitForNextTickAsync(CancellationToken.None).AsTask()) != walk)
-                await Book.SaveAsync();
+                await Progress.SaveAsync();
         }
         finally
         {
@@ -226,7 +226,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
 
         if (pass.IsCutOff)
             return;
-        Book.Change(status =>
+        Progress.Change(status =>
             status with
             {
                 CompleteWalk = status.Walk,
@@ -234,7 +234,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
                 WalkedAt = parts.Now.Seconds,
             }
         );
-        await Book.SweepAsync();
+        await Progress.SweepAsync();
     }
 
     private async Task<DirectoryId> OpenAsync(string name, CancellationToken cancel)

@@ -25,7 +25,7 @@ internal sealed record MirrorJob(TreeName Source, DirectoryId Target, TreeEntry?
 internal sealed record MirrorFiles(
     TreeParts Parts,
     MirrorSource Source,
-    MirrorBook Book,
+    MirrorProgress Progress,
     DirectoryId Replaced,
     DirectoryId Conflicts
 )
@@ -35,9 +35,9 @@ internal sealed record MirrorFiles(
     /// <summary>The names of one file are made one after the other.</summary>
     private readonly SemaphoreSlim[] _links = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
 
-    public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel)
+    public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel, bool isDuplicate = false)
     {
-        var isConflict = Book.IsReconciling;
+        var isConflict = Progress.IsReconciling && !isDuplicate;
         await Parts.RunAsync(
             async steps =>
                 await steps.SetAsideAsync(
@@ -48,13 +48,13 @@ internal sealed record MirrorFiles(
                 ),
             cancel
         );
-        Book.Change(status => status with { Conflicts = status.Conflicts + (isConflict ? 1ul : 0) });
+        Progress.Change(status => status with { Conflicts = status.Conflicts + (isConflict ? 1ul : 0) });
     }
 
     /// <returns>Null: nothing that was set aside has the key.</returns>
     public Task<TreeEntry?> FetchAsync(string key, TreeName to, CancellationToken cancel) =>
         Parts.RunAsync(
-            steps => steps.FetchAsync(Book.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
+            steps => steps.FetchAsync(Progress.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
             cancel
         );
 
@@ -72,10 +72,10 @@ internal sealed record MirrorFiles(
         try
         {
             await PlaceAsync(
-                job.Differs && await TryLinkAsync(job, cancel) is { } linked ? job with { Existing = linked } : job,
+                await TryLinkAsync(job, cancel) is { } linked ? job with { Existing = linked } : job,
                 cancel
             );
-            await Book.NoteLinkAsync(wanted.Key, job.At);
+            await Progress.NoteLinkAsync(wanted.Key, job.At);
         }
         finally
         {
@@ -122,25 +122,30 @@ internal sealed record MirrorFiles(
             Query = NoOptions.Add("eos.workflow", WorkflowNames.None),
         };
         await Parts.Client.PutAsync(PathOf(to), bytes, options, cancel: cancel);
-        Book.Change(status => status with { Files = status.Files + 1, Bytes = status.Bytes + wanted.Size });
+        Progress.Change(status => status with { Files = status.Files + 1, Bytes = status.Bytes + wanted.Size });
         return wanted;
     }
 
-    /// <returns>Null: no other name here is known to have the file.</returns>
+    /// <summary>
+    /// A name with the right bytes may need a link too: a walk can meet a new hard link before it learns that the
+    /// file's first name is shared, and then downloads a second copy.
+    /// </summary>
+    /// <returns>Null: no other name here is known to have the file, or this name has it already.</returns>
     private async Task<TreeEntry?> TryLinkAsync(MirrorJob job, CancellationToken cancel)
     {
         var key = job.Wanted!.Key;
         if (
-            await Book.FindLinkAsync(key) is not { } other
+            await Progress.FindLinkAsync(key) is not { } other
             || !EntryRoles.OfName(job.At.Name).IsListed()
             || !EntryRoles.OfName(other.Name).IsListed()
             || (await Parts.RunAsync(steps => steps.Describer.DescribeAsync(default, [other]), cancel)).Entries[0].Entry
                 is not { } file
             || file.Key != key
+            || file.Id == job.Existing?.Id
         )
             return null;
         if (job.Existing is { } old)
-            await SetAsideAsync(job.At, old, cancel);
+            await SetAsideAsync(job.At, old, cancel, isDuplicate: !job.Differs);
         await Parts.Client.AskAsync<Done>(
             head => new MountProtocol.MakeHardLink(head, PathOf(other), PathOf(job.At)),
             cancel

@@ -27,7 +27,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
 
     private TreeParts Parts => files.Parts;
 
-    private MirrorBook Book => files.Book;
+    private MirrorProgress Progress => files.Progress;
 
     public void Dispose()
     {
@@ -41,16 +41,18 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         var known = new Dictionary<DirectoryId, DirectoryId>();
         var all = names.Distinct().ToList();
         foreach (var directory in all.Select(name => name.Directory).Distinct())
-            if (await Book.FindAsync(directory) is { } copy)
+            if (await Progress.FindAsync(directory) is { } copy)
                 known[directory] = copy.Id;
         foreach (var name in all.Where(name => !known.ContainsKey(name.Directory)))
-            await Book.NoteAsync(name, null);
+            await Progress.NoteAsync(name, null);
 
         var wanted = all.FindAll(name =>
-            known.ContainsKey(name.Directory) && name.Name is not ("" or MirrorBook.Listing)
+            known.ContainsKey(name.Directory) && name.Name is not ("" or MirrorProgress.Listing)
         );
         await ApplyAsync(await FindJobsAsync(wanted, known), isInKnown: true);
-        foreach (var name in all.Where(name => name.Name == MirrorBook.Listing && known.ContainsKey(name.Directory)))
+        foreach (
+            var name in all.Where(name => name.Name == MirrorProgress.Listing && known.ContainsKey(name.Directory))
+        )
             await WalkAsync(name.Directory, known[name.Directory], isKnown: true);
         await ApplyAsync(
             await FindJobsAsync([.. known.Keys.Select(directory => new TreeName(directory, ""))], known),
@@ -62,7 +64,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     /// <param name="isKnown">Its changes are applied already, and those of all above it. Only then may it wait.</param>
     public async Task WalkAsync(DirectoryId source, DirectoryId target, bool isKnown)
     {
-        await TryAsync(new(source, MirrorBook.Listing), target, async () =>
+        await TryAsync(new(source, MirrorProgress.Listing), target, async () =>
         {
             var theirs = await ListAsync(source, after => files.Source.DescribeAsync([after], isListing: true, cancel));
             var ours = await ListAsync(target, after =>
@@ -83,7 +85,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         if (IsCutOff && isKnown)
             return;
         await ApplyAsync(await FindJobsAsync([new(source, "")], new() { [source] = target }), isKnown);
-        await Book.NoteCopyAsync(source, target);
+        await Progress.NoteCopyAsync(source, target);
     }
 
     /// <returns>Null: the directory is gone, which a row of its parent says.</returns>
@@ -132,7 +134,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         foreach (var (name, wanted, existing) in names.Zip(theirs, ours))
         {
             if ((wanted.Why != Errno.None ? wanted : existing) is { Why: not Errno.None } failed)
-                await Book.NoteAsync(name, failed.Why == Errno.NoEntry ? null : failed.Text);
+                await Progress.NoteAsync(name, failed.Why == Errno.NoEntry ? null : failed.Text);
             else
                 jobs.Add(new(name, targets[name.Directory], wanted.Entry, existing.Entry));
         }
@@ -145,7 +147,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     {
         var missing = jobs.Where(job => job.Differs).Select(job => job.Wanted?.Key).ToHashSet();
         var differences = isWalk ? jobs.Count(job => job.Source.Name.Length > 0 && !IsEqual(job)) : 0;
-        Book.Change(status => status with { Differences = status.Differences + (ulong)differences });
+        Progress.Change(status => status with { Differences = status.Differences + (ulong)differences });
 
         var cleared = new MirrorJob?[jobs.Count];
         await EachAsync(jobs.Index(), _transfers, async one =>
@@ -156,7 +158,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
                 || (
                     job.Wanted is { IsDirectory: false }
                     && !old.IsDirectory
-                    && !Book.IsReconciling
+                    && !Progress.IsReconciling
                     && !missing.Contains(old.Key)
                 )
             )
@@ -199,10 +201,10 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     private async Task ApplyToDirectoryAsync(MirrorJob job, bool isInKnown)
     {
         var (wanted, source) = (job.Wanted!, new DirectoryId(job.Wanted!.Id));
-        var copy = await Book.FindAsync(source);
+        var copy = await Progress.FindAsync(source);
         var target = job.Existing is { } there ? new(there.Id) : await AttachAsync(job, copy?.Id);
         var isKnown = copy?.Id == target;
-        if (isKnown && !(isWalk && copy!.Walk < Book.Status.Walk))
+        if (isKnown && !(isWalk && copy!.Walk < Progress.Status.Walk))
         {
             if (job.Existing?.HasPropertiesOf(wanted) != true)
                 await Parts.RunAsync(steps => steps.CopyAsync(target, wanted with { Name = "" }), cancel);
@@ -279,12 +281,12 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         catch (Exception failure) when (failure is EosException { Why: not Errno.NoNetwork } or IOException)
         {
             var path = await Parts.RunAsync(steps => steps.PathOfAsync(new(target, name.Name)), cancel);
-            await Book.NoteAsync(name, $"{path}: {failure.Message}");
+            await Progress.NoteAsync(name, $"{path}: {failure.Message}");
             return false;
         }
 
         if (isLastStep)
-            await Book.NoteAsync(name, null);
+            await Progress.NoteAsync(name, null);
         return true;
     }
 }

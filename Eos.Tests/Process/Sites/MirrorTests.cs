@@ -12,7 +12,11 @@ public sealed class MirrorTests : IAsyncLifetime
         b() { on site-b eos "$@"; }
         put() { echo "$3" | $1 cp -s - "$2"; }
         field() { $1 mirror status -m | grep -oP " $2=\K\S+"; }
-        in_sync() { sleep 1; soon has state=in-sync ${1:-b} mirror status -m; }
+        synced_after() {
+            local now=$EPOCHSECONDS
+            [[ $($1 mirror status -m) =~ state=in-sync\ lag=([0-9]+) ]] && ((now - BASH_REMATCH[1] > $2))
+        }
+        in_sync() { soon synced_after ${1:-b} $EPOCHSECONDS; }
         differences() {
             a sync $A copy-a --delete --widen > said && b sync $B copy-b --delete --widen > said &&
                 rsync -naHAXci --modify-window=-1 --delete copy-a/ copy-b/ || echo failed
@@ -65,7 +69,10 @@ public sealed class MirrorTests : IAsyncLifetime
             mkdir flood; (cd flood; seq 1100 | xargs touch); a sync flood $A/flood
             a rm -r -F --no-confirmation $A/flood
             put a $A/last text; soon has errc=116 a changes $A --since $cursor
-            b mirror resume $B; same; is $((files + 1)) "$(field b files)"
+            # The walk meets the new link before the file's first name, and downloads it once more.
+            ln m/back/d/e/later m/linked
+            b mirror resume $B; same; is $((files + 2)) "$(field b files)"
+            a mv $A/linked $A/renamed; a rm $A/back/d/f; same; is linked "$(b -r 4001 4002 cat $B/back/d/e/hard)"
             """
         );
     }

@@ -6,7 +6,7 @@ using Eos.Operations;
 namespace Eos.Services;
 
 /// <summary>What a mirror stores: its status, its failures, and where the source's directories lie here.</summary>
-internal sealed class MirrorBook(TreeParts parts, DirectoryId top, MirrorStatus status)
+internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorStatus status)
 {
     /// <summary>The name of the failure to list a directory.</summary>
     public const string Listing = "/";
@@ -25,7 +25,7 @@ internal sealed class MirrorBook(TreeParts parts, DirectoryId top, MirrorStatus 
     /// <summary>What is here and not at the source may be the only copy.</summary>
     public bool IsReconciling => Status.CompleteWalk < Status.FirstWalk;
 
-    public static async Task<MirrorBook> OpenAsync(TreeParts parts, DirectoryId top, ulong number)
+    public static async Task<MirrorProgress> OpenAsync(TreeParts parts, DirectoryId top, ulong number)
     {
         var stored = await parts.ReadAsync<MirrorStatus>(TreeRows.Key(top, TreeRows.Mirror));
         if (stored?.Number != number)
@@ -42,11 +42,11 @@ internal sealed class MirrorBook(TreeParts parts, DirectoryId top, MirrorStatus 
             };
         }
 
-        var book = new MirrorBook(parts, top, stored);
+        var progress = new MirrorProgress(parts, top, stored);
         await foreach (var page in parts.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, TreeRows.Failures)))
         foreach (var row in page)
-            book._failures[TreeRows.NameOf(row.Key.Span)] = ServiceRows.Decode<string>(row);
-        return book;
+            progress._failures[TreeRows.NameOf(row.Key.Span)] = ServiceRows.Decode<string>(row);
+        return progress;
     }
 
     /// <summary>It is stored by the next <see cref="SaveAsync"/>.</summary>
