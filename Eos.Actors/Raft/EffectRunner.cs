@@ -99,7 +99,10 @@ internal sealed class EffectRunner
     public void Input(IInput input)
     {
         if (input is Tick)
+        {
             _applier.Tick();
+            Outbox.Tick();
+        }
         _inputs.Enqueue(input);
         if (_stepping)
             return;
@@ -172,6 +175,7 @@ internal sealed class EffectRunner
             case Commit c:
                 _applier.Commit(c.UpTo);
                 Requests.Committed(c.UpTo);
+                Outbox.NoteCommit(State);
                 break;
             case Accepted a:
                 Proposals.Accepted(a, State.Term);

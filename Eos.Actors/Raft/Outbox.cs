@@ -6,7 +6,30 @@ namespace Eos.Raft;
 /// and of acknowledgements the last one says it all.</summary>
 internal sealed class Outbox(ulong messageBytes)
 {
+    private const ulong MaxDeferredBytes = 64 << 10;
+
     private readonly Dictionary<MemberId, List<IPeerMessage>> _letters = [];
+    private readonly HashSet<MemberId> _sentSinceTick = [];
+    private readonly HashSet<MemberId> _spare = [];
+
+    /// <summary>
+    /// Followers that the last commit did not need get small appends once per tick, which saves messages and syncs. If
+    /// one of them answers first, it takes the place of the slower one.
+    /// </summary>
+    public void NoteCommit(RaftState s)
+    {
+        _spare.Clear();
+        if (s.Lead is not { Successor: null, Peers: { IsEmpty: false } peers })
+            return;
+        var needed = peers
+            .Where(peer => s.Membership.Voters.Contains(peer.Key))
+            .OrderByDescending(peer => peer.Value.Match.Value)
+            .Take(s.Membership.Quorum - 1);
+        _spare.UnionWith(peers.Keys);
+        _spare.ExceptWith(needed.Select(peer => peer.Key));
+    }
+
+    public void Tick() => _sentSinceTick.Clear();
 
     public void Add(MemberId to, IPeerMessage message)
     {
@@ -18,11 +41,14 @@ internal sealed class Outbox(ulong messageBytes)
             letters.Add(message);
     }
 
-    /// <summary>Hands each letter out, in order for each member, and forgets it.</summary>
+    /// <summary>Hands each letter out that is due, in order for each member, and forgets it.</summary>
     public void Post(Action<MemberId, IPeerMessage> send)
     {
         foreach (var (to, letters) in _letters)
         {
+            var mayWait = letters is [Append one] && _spare.Contains(to) && Size(one) < MaxDeferredBytes;
+            if (mayWait && !_sentSinceTick.Add(to))
+                continue;
             foreach (var letter in letters)
                 send(to, letter);
             letters.Clear();

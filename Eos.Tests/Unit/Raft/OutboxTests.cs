@@ -1,6 +1,7 @@
 using Eos.Kernel;
 using Eos.Raft;
 using Eos.Tests.Support;
+using Eos.Tests.Support.Raft;
 using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Raft;
@@ -52,6 +53,35 @@ public class OutboxTests
         outbox.Add(A, Append(1));
         outbox.Add(A, Append(3));
         Assert.Equal(2, Posted(outbox).Count);
+    }
+
+    [Fact]
+    public void A_follower_outside_the_quorum_gets_its_entries_once_per_tick_until_it_answers_first()
+    {
+        var leader = new OneMember();
+        leader.Leads();
+        var outbox = new Outbox(1 << 20);
+        outbox.NoteCommit(leader.State);
+
+        Assert.Equal(5, Send(OneMember.Second, first: 1));
+        Assert.Equal(1, Send(OneMember.Third, first: 1));
+        outbox.Tick();
+        Assert.Equal(4, Assert.IsType<Append>(Assert.Single(Posted(outbox))).Batches.Length);
+
+        leader.Do(now => new Propose(now, 0, 1, new byte[8]));
+        leader.Has(OneMember.Third, leader.Last);
+        outbox.NoteCommit(leader.State);
+        Assert.Equal(5, Send(OneMember.Third, first: 6));
+        Assert.Equal(1, Send(OneMember.Second, first: 6));
+
+        int Send(MemberId to, int first) =>
+            Enumerable
+                .Range(first, 5)
+                .Sum(index =>
+                {
+                    outbox.Add(to, Append((ulong)index));
+                    return Posted(outbox).Count;
+                });
     }
 
     private static Append Append(ulong index) =>
