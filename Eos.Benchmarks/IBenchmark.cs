@@ -16,6 +16,8 @@ public static class Report
 {
     public const int Rounds = 5;
 
+    public static double MedianOf(IEnumerable<double> rounds) => rounds.Order().ElementAt(Rounds / 2);
+
     /// <summary>
     /// Runs once to warm up and then <see cref="Rounds"/> times; prints the median, the least and the most.
     /// </summary>

@@ -19,33 +19,10 @@ internal sealed record ObjectServer(string Name, int Port, IAsyncDisposable Proc
     }
 
     /// <summary>Null, with a word on standard error, where it is not installed.</summary>
-    public static async Task<ObjectServer?> StartMinioAsync(string folder)
-    {
-        if (!ServerProcess.Exists("minio"))
-        {
-            Console.Error.WriteLine("MinIO is left out: needs minio (conda-forge package minio-server)");
-            return null;
-        }
-
-        var port = ServerProcess.FreePorts(1)[0];
-        var process = ServerProcess.Start(
-            "env",
-            folder,
-            "log",
-            "MINIO_UPDATE=off",
-            "MINIO_CALLHOME_ENABLE=off",
-            "MINIO_BROWSER=off",
-            $"MINIO_ROOT_USER={S3Client.KeyId}",
-            $"MINIO_ROOT_PASSWORD={S3Client.Secret}",
-            $"HOME={folder}",
-            "minio",
-            "server",
-            "--address",
-            $"127.0.0.1:{port}",
-            Path.Combine(folder, "data")
-        );
-        return await new ObjectServer("minio", port, process).ReadyAsync();
-    }
+    public static async Task<ObjectServer?> StartMinioAsync(string folder, int nodes = 1) =>
+        MinioNodes.Start(folder, nodes, nodes) is { } minio
+            ? await new ObjectServer("minio", minio.Port, minio).ReadyAsync()
+            : null;
 
     public ValueTask DisposeAsync()
     {

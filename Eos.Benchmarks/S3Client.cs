@@ -9,8 +9,9 @@ namespace Eos.Benchmarks;
 /// <summary>A client of S3 that spends little: it signs its requests, and not their bodies.</summary>
 internal sealed class S3Client(int port) : IDisposable
 {
-    public const string KeyId = "benchmark",
-        Secret = "the-secret-of-the-benchmark";
+    /// <summary>Garage accepts credentials of this form only.</summary>
+    public const string KeyId = "GK0123456789abcdef01234567",
+        Secret = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
     private static readonly ConcurrentDictionary<string, byte[]> KeysOfDays = new();
 

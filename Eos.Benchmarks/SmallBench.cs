@@ -7,13 +7,13 @@ public sealed class SmallBench : IBenchmark
 {
     private static readonly int[] Clients = [1, 16, 64];
 
-    /// <summary>For each node, since they share the cores: the compiler of .NET has done its work by then.</summary>
+    /// <summary>The compiler of .NET has done most of its work by then.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     public string Name => "small";
 
     public string Purpose =>
-        "objects of 4 KiB by HTTP and S3, beside MinIO and SeaweedFS, and on three nodes: [seconds a round, default 2] "
+        "objects of 4 KiB by HTTP and S3, beside MinIO and SeaweedFS: [seconds a round, default 2] "
         + "[Eos.Host.dll of another build, to compare with that instead]";
 
     public async Task Run(string[] args)
@@ -31,10 +31,6 @@ public sealed class SmallBench : IBenchmark
             }
 
             await CompareWithRivalsAsync(eos, folder, time);
-            const int nodes = 3;
-            await using var three = await SmallServer.StartEosAsync(Path.Combine(folder, "three"), nodes);
-            (string, HttpTarget)[] both = [(three.Name, three.Plain), (eos.Name, eos.Plain)];
-            Compare("three nodes, two replicas", both, time, "again", nodes);
         }
         finally
         {
@@ -62,20 +58,13 @@ public sealed class SmallBench : IBenchmark
 
     /// <summary>The ratio is that of the first to the best of the others.</summary>
     /// <param name="prefix">Of the objects' names.</param>
-    /// <param name="nodes">Of the first system.</param>
-    private static void Compare(
-        string title,
-        (string Name, HttpTarget Target)[] systems,
-        TimeSpan time,
-        string prefix,
-        int nodes = 1
-    )
+    private static void Compare(string title, (string Name, HttpTarget Target)[] systems, TimeSpan time, string prefix)
     {
         Console.WriteLine($"{title}: objects a second");
         var stored = new Dictionary<HttpTarget, int>();
         foreach (var (name, target) in systems)
         {
-            var warmUp = target == systems[0].Target || name == SmallServer.OtherBuild ? nodes * WarmUp : time;
+            var warmUp = target == systems[0].Target || name == SmallServer.OtherBuild ? WarmUp : time;
             stored[target] = SmallLoad.Put(target, $"{prefix}-", 16, warmUp).Count;
             SmallLoad.Get(target, $"{prefix}-", stored[target], 16, warmUp / 3);
         }
@@ -91,14 +80,14 @@ public sealed class SmallBench : IBenchmark
 
     private static void Line(string line, (string Name, HttpTarget Target)[] systems, Func<HttpTarget, int, double> run)
     {
-        var rounds = Enumerable
-            .Range(0, Report.Rounds)
-            .Select(round => Array.ConvertAll(systems, system => run(system.Target, round)))
-            .ToList();
-        var medians = systems
-            .Select((_, i) => rounds.Select(rates => rates[i]).Order().ElementAt(Report.Rounds / 2))
-            .ToList();
-        var figures = string.Concat(systems.Zip(medians, (system, median) => $"  {system.Name} {median, 7:N0}"));
+        var turns = Enumerable.Range(0, Report.Rounds).SelectMany(round => systems.Select(system => (system, round)));
+        Print(line, turns.ToLookup(turn => turn.system.Name, turn => run(turn.system.Target, turn.round)));
+    }
+
+    internal static void Print(string line, ILookup<string, double> rates)
+    {
+        var medians = rates.Select(Report.MedianOf).ToList();
+        var figures = string.Concat(rates.Zip(medians, (system, median) => $"  {system.Key} {median, 7:N0}"));
         var ratio = medians.Count > 1 ? $"  ratio {medians[0] / medians.Skip(1).Max():f2}" : "";
         Console.WriteLine($"  {line, -10}{figures}{ratio}");
     }

@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Eos.Benchmarks;
@@ -16,42 +18,51 @@ internal sealed record HttpTarget(int Port, string Folder)
 
     /// <summary>Requests are signed as <see cref="S3Client"/> signs them.</summary>
     public bool IsSigned { get; init; }
+
+    /// <summary>The size of the objects in bytes: at most 1 MiB, or a multiple of that.</summary>
+    public int Size { get; init; } = 4096;
 }
 
+/// <param name="Rate">Requests per second.</param>
+/// <param name="P99">Milliseconds.</param>
+internal sealed record LoadFigures(int Count, double Rate, double P99);
+
 /// <summary>
-/// Clients that store and read objects of 4 KiB, each by a thread and a connection of its own. They speak just enough
+/// Clients that store and read objects, each by a thread and a connection of its own. They speak just enough
 /// HTTP, because they share the processor with the server. Every byte that is read is compared.
 /// </summary>
 internal static class SmallLoad
 {
-    public const int Size = 4096;
+    private const int MaxBlock = 1 << 20,
+        MaxHead = 8192;
+
+    private static readonly byte[] Noise = RandomNumberGenerator.GetBytes(MaxBlock);
 
     /// <summary>Stores the objects <c>prefix</c> 0, 1, … for a while.</summary>
     /// <exception cref="IOException">A request has failed.</exception>
-    public static (int Count, double Rate) Put(HttpTarget to, string prefix, int clients, TimeSpan time)
+    /// <param name="keys">After so many, it begins at 0 again.</param>
+    public static LoadFigures Put(HttpTarget to, string prefix, int clients, TimeSpan time, int keys = int.MaxValue)
     {
         var next = -1;
-        return Run(to, clients, time, client => client.Put(prefix, Interlocked.Increment(ref next)));
+        return Run(to, clients, time, client => client.Put(prefix, Interlocked.Increment(ref next) % keys));
     }
 
     /// <summary>Reads any of the first so many objects for a while.</summary>
-    public static (int Count, double Rate) Get(
-        HttpTarget from,
-        string prefix,
-        int stored,
-        int clients,
-        TimeSpan time
-    ) => Run(from, clients, time, client => client.Get(prefix, client.Random.Next(stored)));
+    public static LoadFigures Get(HttpTarget from, string prefix, int stored, int clients, TimeSpan time) =>
+        Run(from, clients, time, client => client.Get(prefix, client.Random.Next(stored)));
 
-    private static (int, double) Run(HttpTarget target, int clients, TimeSpan time, Action<Client> request)
+    private static LoadFigures Run(HttpTarget target, int clients, TimeSpan time, Action<Client> request)
     {
-        var count = 0;
+        var latencies = new ConcurrentQueue<double>();
         Exception? failure = null;
         var clock = Stopwatch.StartNew();
         var threads = Enumerable.Range(0, clients).Select(seed => new Thread(() => Work(seed))).ToList();
         threads.ForEach(thread => thread.Start());
         threads.ForEach(thread => thread.Join());
-        return failure is null ? (count, count / clock.Elapsed.TotalSeconds) : throw new IOException(failure.Message);
+        if (failure is not null)
+            throw new IOException(failure.Message);
+        var count = latencies.Count;
+        return new(count, count / clock.Elapsed.TotalSeconds, latencies.Order().ElementAt(count * 99 / 100));
 
         void Work(int seed)
         {
@@ -60,8 +71,9 @@ internal static class SmallLoad
                 using var client = new Client(target, seed);
                 do
                 {
+                    var began = clock.Elapsed;
                     request(client);
-                    Interlocked.Increment(ref count);
+                    latencies.Enqueue((clock.Elapsed - began).TotalMilliseconds);
                 } while (clock.Elapsed < time);
             }
             catch (Exception broken) when (broken is IOException or SocketException)
@@ -75,67 +87,97 @@ internal static class SmallLoad
     {
         private readonly HttpTarget _target;
         private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        private readonly byte[] _object = new byte[Size];
-        private readonly byte[] _buffer = new byte[4 * Size];
+
+        /// <summary>An object repeats this block, each time with another stamp, so nothing can be deduplicated.</summary>
+        private readonly byte[] _block;
+        private readonly byte[] _buffer;
 
         public Client(HttpTarget target, int seed)
         {
             _target = target;
             Random = new Random(seed);
-            new Random(1).NextBytes(_object);
-            _socket.ReceiveTimeout = 60_000;
+            _block = Noise[..Math.Min(target.Size, MaxBlock)];
+            _buffer = new byte[MaxHead + _block.Length];
+            _socket.ReceiveTimeout = 120_000;
             _socket.Connect(IPAddress.Loopback, target.Port);
         }
 
         public Random Random { get; }
 
-        public void Put(string prefix, int number) => Ask("PUT", prefix, number);
+        public void Put(string prefix, int number)
+        {
+            var path = $"{_target.Folder}/{prefix}{number}";
+            var head = WriteHead("PUT", path);
+            for (var at = 0; at < _target.Size; at += _block.Length, head = 0)
+            {
+                Stamp(number, at, Stopwatch.GetTimestamp());
+                _block.CopyTo(_buffer, head);
+                _socket.Send(_buffer.AsSpan(0, head + _block.Length));
+            }
+            var (length, filled) = ReceiveHead($"PUT {path}");
+            Fill(filled, length);
+        }
 
         public void Get(string prefix, int number)
         {
-            if (!Ask("GET", prefix, number).SequenceEqual(_object))
-                throw new IOException($"object {prefix}{number} has other bytes");
+            var path = $"{_target.Folder}/{prefix}{number}";
+            _socket.Send(_buffer.AsSpan(0, WriteHead("GET", path)));
+            var (length, filled) = ReceiveHead($"GET {path}");
+            if (length != _target.Size)
+                throw new IOException($"{path} has {length} bytes");
+            for (var at = 0; at < length; at += _block.Length, filled = 0)
+            {
+                Fill(filled, _block.Length);
+                Stamp(number, at, BinaryPrimitives.ReadInt64LittleEndian(_buffer));
+                if (!_buffer.AsSpan().StartsWith(_block))
+                    throw new IOException($"{path} has other bytes");
+            }
         }
 
         public void Dispose() => _socket.Dispose();
 
-        /// <returns>The body of the answer.</returns>
-        private ReadOnlySpan<byte> Ask(string method, string prefix, int number)
+        private void Stamp(int number, int offset, long time)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(_block, time);
+            BinaryPrimitives.WriteInt64LittleEndian(_block.AsSpan(8), time ^ (((long)number << 32) + offset));
+        }
+
+        private int WriteHead(string method, string path)
         {
             var writes = method == "PUT";
-            var path = $"{_target.Folder}/{prefix}{number}";
             var signature = _target.IsSigned ? S3Client.HeadersOf(_target.Port, method, path, "") : [];
             var head =
                 $"{method} {path}{(writes ? _target.PutQuery : "")} HTTP/1.1\r\nHost: 127.0.0.1:{_target.Port}\r\n"
                 + string.Concat(signature.Select(header => $"{header.Name}: {header.Value}\r\n"))
-                + (writes ? $"Content-Type: application/octet-stream\r\nContent-Length: {Size}\r\n\r\n" : "\r\n");
-            var length = Encoding.ASCII.GetBytes(head, _buffer);
-            BinaryPrimitives.WriteInt32LittleEndian(_object, number);
-            _object.CopyTo(_buffer, length);
-            _socket.Send(_buffer.AsSpan(0, length + (writes ? Size : 0)));
-            return Receive($"{method} {path}");
+                + (writes ? $"Content-Type: application/octet-stream\r\nContent-Length: {_target.Size}\r\n" : "");
+            return Encoding.ASCII.GetBytes($"{head}\r\n", _buffer);
         }
 
-        private ReadOnlySpan<byte> Receive(string request)
+        /// <returns>The length of the body, and how much of it is at the start of the buffer.</returns>
+        private (int Length, int Filled) ReceiveHead(string request)
         {
             const string lengthHeader = "\r\ncontent-length: ";
             var filled = 0;
             int end;
             while ((end = _buffer.AsSpan(0, filled).IndexOf("\r\n\r\n"u8)) < 0)
-                filled += Fill(filled);
+                filled += Receive(filled..MaxHead);
             var head = Encoding.ASCII.GetString(_buffer, 0, end + 2);
             var at = head.IndexOf(lengthHeader, StringComparison.OrdinalIgnoreCase);
             if (!head.StartsWith("HTTP/1.1 20", StringComparison.Ordinal) || at < 0)
                 throw new IOException($"{request}: {head}");
 
             var number = head.AsSpan(at + lengthHeader.Length);
-            var length = int.Parse(number[..number.IndexOf('\r')], CultureInfo.InvariantCulture);
-            while (filled < end + 4 + length)
-                filled += Fill(filled);
-            return _buffer.AsSpan(end + 4, length);
+            _buffer.AsSpan((end + 4)..filled).CopyTo(_buffer);
+            return (int.Parse(number[..number.IndexOf('\r')], CultureInfo.InvariantCulture), filled - end - 4);
         }
 
-        private int Fill(int filled) =>
-            _socket.Receive(_buffer.AsSpan(filled)) is > 0 and var read ? read : throw new IOException("it has closed");
+        private void Fill(int filled, int length)
+        {
+            while (filled < length)
+                filled += Receive(filled..length);
+        }
+
+        private int Receive(Range into) =>
+            _socket.Receive(_buffer.AsSpan(into)) is > 0 and var read ? read : throw new IOException("it has closed");
     }
 }

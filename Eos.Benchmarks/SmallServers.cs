@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A system of <see cref="SmallBench"/>. Its answer means that bytes and name are on the disk.</summary>
+/// <summary>A system of the object benchmarks. Its answer means that bytes and name are on the disk.</summary>
 /// <param name="Signed">Null: it is measured without S3.</param>
 internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Signed, IAsyncDisposable[] Processes)
     : IAsyncDisposable
@@ -24,14 +24,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
             program
         );
         return await ReadyAsync(
-            new(
-                program is not null ? OtherBuild
-                    : count == 1 ? "eos"
-                    : $"eos x{count}",
-                new(dav[0], Folder),
-                count == 1 ? SignedAt(s3[0]) : null,
-                [nodes]
-            ),
+            new(program is not null ? OtherBuild : "eos", new(dav[0], Folder), SignedAt(s3[0]), [nodes]),
             async () =>
             {
                 await using var client = nodes.Connect();
@@ -40,10 +33,6 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
                     "the filesystems"
                 );
                 await client.MakeDirectoryAsync(Folder, parents: true, mode: 0x1ff);
-                await client.SetAttributesAsync(
-                    Folder,
-                    [new("sys.forced.layout", "replica"), new("sys.forced.nstripes", count == 1 ? "1" : "2")]
-                );
                 await client.AdministerAsync(
                     "s3",
                     "key",
@@ -52,14 +41,19 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
                 );
                 using var signed = new S3Client(s3[0]);
                 await signed.PutAsync("/bench", []);
+                foreach (var directory in (string[])[Folder, "/eos/dev/s3/bench"])
+                    await client.SetAttributesAsync(
+                        directory,
+                        [new("sys.forced.layout", "replica"), new("sys.forced.nstripes", count == 1 ? "1" : "2")]
+                    );
             }
         );
     }
 
     /// <summary>Null where it is not installed. A policy lets requests without a signature in.</summary>
-    public static async Task<SmallServer?> StartMinioAsync(string folder)
+    public static async Task<SmallServer?> StartMinioAsync(string folder, int nodes = 1)
     {
-        if (await ObjectServer.StartMinioAsync(folder) is not { } minio)
+        if (await ObjectServer.StartMinioAsync(folder, nodes) is not { } minio)
             return null;
         const string policy = """
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
@@ -108,10 +102,10 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
             await process.DisposeAsync();
     }
 
-    private static HttpTarget SignedAt(int port) => new(port, "/bench") { IsSigned = true };
+    public static HttpTarget SignedAt(int port) => new(port, "/bench") { IsSigned = true };
 
     /// <summary>SeaweedFS may refuse some of its first simultaneous uploads.</summary>
-    private static async Task<SmallServer> ReadyAsync(SmallServer server, Func<Task> prepare)
+    public static async Task<SmallServer> ReadyAsync(SmallServer server, Func<Task> prepare)
     {
         try
         {
