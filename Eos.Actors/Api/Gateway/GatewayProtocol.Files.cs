@@ -128,8 +128,8 @@ public static partial class GatewayProtocol
         internal bool Continues { get; init; }
 
         /// <summary>
-        /// The attributes of a small object of S3 that is the first of its key; empty: it is a plain file. EEXIST if
-        /// the key has any version, now or at the end. ENOTSUP if it must be published by a step of its own.
+        /// The attributes of a small S3 object that takes its key with its commit; empty: it is a plain file. EEXIST,
+        /// ESTALE or ENOTSUP, now or at the end: it must be published by a step of its own.
         /// </summary>
         internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 

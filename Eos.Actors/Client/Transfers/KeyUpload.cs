@@ -27,7 +27,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
 
     private string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
 
-    /// <summary>Stores the first object of a key with one commit, or any other as usual.</summary>
+    /// <summary>Stores a small object with one commit if its directory agrees, or else as usual.</summary>
     public async Task<StoredObject> StoreFirstAsync(
         byte[] bytes,
         ImmutableSortedDictionary<string, string> attributes,
@@ -44,7 +44,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
             );
         }
         catch (EosException taken)
-            when (taken.Why is Errno.Exists or Errno.IsADirectory or Errno.Busy or Errno.NotSupported)
+            when (taken.Why is Errno.Exists or Errno.IsADirectory or Errno.Busy or Errno.Stale or Errno.NotSupported)
         {
             return await StoreAsync(options, PutAsync, cancel);
         }

@@ -17,6 +17,8 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     private ulong? _size;
     private ulong _read;
 
+    public bool IsSeekable => inner.CanSeek;
+
     public bool CanRewind => inner.CanSeek || _taken is not null;
 
     /// <summary>

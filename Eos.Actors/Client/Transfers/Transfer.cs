@@ -40,7 +40,10 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         using var content = new PumpContent(source, size, progress, settings.Patience, limit);
         using var request = PinnedTls.Request(HttpMethod.Put, redirect.Url, redirect.ServerKeys);
         request.Content = content;
-        request.Headers.ExpectContinue = true; // a refusal comes before the bytes leave
+        // A refusal comes before the bytes leave, unless they cost less than that round trip and can be read again.
+        request.Headers.ExpectContinue = !(
+            size <= Capability.SmallBytes && source is ReplayStream { IsSeekable: true }
+        );
         using var response = await SendAsync(redirect, request, () => content.SourceFailure, limit.Token, cancel);
         return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response));
     }

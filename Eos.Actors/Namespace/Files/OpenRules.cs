@@ -20,6 +20,7 @@ public static class OpenRules
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
+        c = KeyRules.Restrict(s, c, entry);
         c = c with
         {
             Plan = RewriteRules.CheckSettings(

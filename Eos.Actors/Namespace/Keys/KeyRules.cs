@@ -85,13 +85,48 @@ internal static class KeyRules
         return new Decision(steps.Add(added with { Seed = seed }), new ChildMade(c.Directory, c.Call.Op, seed), []);
     }
 
+    /// <summary>
+    /// An upload that takes its key with its commit replaces only a plain file that leaves no version and that nobody
+    /// else is uploading. Its open names that file, because the permissions were checked for it.
+    /// </summary>
+    public static OpenFile Restrict(DirectoryState s, OpenFile c, DirectoryEntry? entry)
+    {
+        if (c.Plan.OfNewKey is null || !c.Overwrite)
+            return c;
+        if (
+            entry is not FileEntry { File: { IsLink: false } file }
+            || !file.IsNullVersion()
+            || file.Special != default
+            || c.Plan is not { Bucket: null, Versions: null }
+            || s.Current.ContainsKey(c.Name)
+            || !AccessRules.May(c.Call.Caller, s.Self!, Intent.Create)
+        )
+            return c with { Overwrite = false };
+
+        var plan = c.Plan with { Replaces = file.Id };
+        return c with { Plan = plan };
+    }
+
+    /// <summary>The attributes of an object together with those that it inherits.</summary>
+    /// <param name="replaced">Null: the key is new.</param>
+    public static ImmutableSortedDictionary<string, string> WithInherited(
+        ImmutableSortedDictionary<string, string> attributes,
+        FileRecord? replaced
+    ) =>
+        replaced is null
+            ? attributes
+            : AttributeRules
+                .InheritedFrom(replaced)
+                .RemoveRange([ObjectAttributes.Versioned, HardLinkRules.MakerKey])
+                .SetItems(attributes);
+
     /// <summary>What is against an upload that takes its key without being published, if it is such a one.</summary>
     public static Refusal? ValidateNew(DirectoryState s, string name, OpenPlan plan)
     {
         if (plan.OfNewKey is not { } attributes)
             return null;
         var key = new StoredKey(s, name);
-        return key.Current is not null || key.Place != name || key.Earlier.Any()
+        return key.Current?.File.Id != plan.Replaces || key.Place != name || key.Earlier.Any()
             ? new Refusal(Errno.Exists, $"the key '{name}' exists")
             : ValidateAttributes(attributes);
     }
@@ -113,10 +148,7 @@ internal static class KeyRules
         if (replaced is not null && HandoverRules.AgainstDisplacing(s, replaced, c.Displaces) is { } error)
             return c.Refuse(error);
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, c.Displaces, c.Call.Op, upload, facts);
-        var inherited = key.Current is { } old
-            ? AttributeRules.InheritedFrom(old.File).RemoveRange([ObjectAttributes.Versioned, HardLinkRules.MakerKey])
-            : null;
-        var attributes = inherited?.SetItems(NewAttributes(c.Change)) ?? NewAttributes(c.Change);
+        var attributes = WithInherited(NewAttributes(c.Change), key.Current?.File);
         decision = decision with
         {
             Events = decision.Events.AddRange(

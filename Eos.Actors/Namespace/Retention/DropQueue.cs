@@ -10,7 +10,7 @@ namespace Eos.Namespace;
 /// </summary>
 internal sealed class DropQueue
 {
-    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<FsId, HashSet<FileId>> _files = [];
 

@@ -95,10 +95,10 @@ public sealed partial record DirectoryState
             open.Mode,
             new Times(Changed: x.Stamp.At, x.Modified, Born: old?.Times.Born ?? x.Stamp.At),
             new Content(x.Size, x.Checksum, open.Plan.Layout, x.Locations),
-            old is null
-                ? open.Plan.OfNewKey ?? ImmutableSortedDictionary<string, string>.Empty
-                : AttributeRules.InheritedFrom(old)
+            old is null ? ImmutableSortedDictionary<string, string>.Empty : AttributeRules.InheritedFrom(old)
         );
+        if (open.Plan.OfNewKey is { } ofObject)
+            file = file with { Attributes = KeyRules.WithInherited(ofObject, old) };
         if (open.Plan.Unwritten.Length > 0)
             file = file with { Holes = Holes.After("", 0, open.Plan.Unwritten, x.Size) };
         if (open.Plan.Headers is { } headers)

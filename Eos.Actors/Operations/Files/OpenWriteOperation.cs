@@ -55,6 +55,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return answer is Redirect redirect && HasAllBytes ? await StoreAsync(redirect, path) : answer;
     }
 
+    private bool Overwrites => request.Overwrite || (!request.OfNewKey.IsEmpty && Facts.Format >= Levels.OfEntryRoles);
+
     private bool HasAllBytes =>
         request is { Opening: Opening.Transfer, Size: > 0 and <= Capability.SmallBytes }
         && (ulong)request.Bytes.Length == request.Size;
@@ -99,7 +101,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             choice.Space,
             choice.Layout.PhysicalOf(booking),
             isStaged ? request.Supersedes : path.Name,
-            replaces: request.Overwrite && versions <= 0 && bucket is not { IsEnabled: true },
+            replaces: Overwrites && versions <= 0 && bucket is not { IsEnabled: true },
             await MeasurePartsAsync(directory, choice.Layout)
         );
         // A user who is over quota can still shrink a file. A version of it stays, so then it must become empty.
@@ -126,7 +128,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             );
         var ((place, reply), end) = await AskAtAsync(
             path.Parent,
-            parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, request.Overwrite, plan)
+            parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, Overwrites, plan)
             {
                 IsSmall = IsSmall(options),
                 MustExist = mustExist || ReservedNames.MustExist(path),
@@ -307,7 +309,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (request.Opening == Opening.Join)
             return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
-        return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: isSmall), full);
+        var bytesAreHere = isSmall || request.Supersedes.Length > 0;
+        return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: bytesAreHere), full);
     }
 
     /// <summary>All replicas among the filesystems that the client has named; else none.</summary>
