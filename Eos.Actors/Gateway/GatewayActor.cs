@@ -170,6 +170,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Instance = () => Volatile.Read(ref _instance) ?? InstanceState.Empty,
             Users = () => Volatile.Read(ref _users) ?? UserBook.Empty,
             TokenKey = () => TokenRules.KeyOf(parts.Keys()),
+            Awake = parts.Awake,
             SigningKeys = () => parts.AllKeys,
             OtherTokenKey = () => parts.AllKeys.Previous is { } other ? TokenRules.KeyOf(other) : null,
             Roster = () => parts.Roster?.Last,

@@ -203,6 +203,7 @@ public sealed partial class DirectoryActor
     {
         var (asker, unknown) = _unstored.Dequeue();
         var decision = turn.Decision;
+        _parts.Awake.Publish(_id, Self, turn.After);
         if (turn.IsVisible)
             _recall = _parts.Changed(_id);
         if (decision.Until is { } handover)

@@ -84,7 +84,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Recover<RecoveryCompleted>(_ =>
         {
             _opens = new UnstoredOpens(LastSequenceNr);
-            _parts.Awake.Add(_id, Self);
+            _parts.Awake.Add(_id, Self, _parts.Holds);
             FetchPagesOfReplayed();
             StartRestTimer();
             RunTurns();

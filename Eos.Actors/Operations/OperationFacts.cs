@@ -62,6 +62,9 @@ public sealed record OperationFacts(
     /// <inheritdoc cref="DeletionPause.ExpiryTime"/>
     internal Instant ExpiryTime => Deletion.ExpiryTime(Now);
 
+    /// <summary>The directories that can be read without a message; null: none can.</summary>
+    internal Namespace.AwakeDirectories? Awake { get; init; }
+
     internal SmallUploadTurns SmallTurns { get; init; } = new();
 
     /// <summary>The keys that data ports with TLS show.</summary>

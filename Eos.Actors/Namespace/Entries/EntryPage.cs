@@ -86,7 +86,9 @@ public sealed class EntryPage
         get
         {
             WasTouched = true;
-            return IsHere ? _records : throw new PagesAwayException([this]);
+            // Listings read pages on other threads, while the actor may unload them.
+            var records = _records;
+            return records.IsDefault ? throw new PagesAwayException([this]) : records;
         }
     }
 

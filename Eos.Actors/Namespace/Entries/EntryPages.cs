@@ -100,6 +100,11 @@ public sealed partial class EntryPages
         return (entries.ToImmutable(), false);
     }
 
+    /// <summary>Whether any name begins with the prefix.</summary>
+    internal bool HasPrefix(string prefix) =>
+        Find(prefix) is not null
+        || RecordsAfter(prefix, 1).Any(next => EntryRecord.NameOf(next).StartsWith(prefix, StringComparison.Ordinal));
+
     /// <summary>Adds or replaces the entry of that name.</summary>
     public EntryPages Set(DirectoryEntry entry)
     {

@@ -62,6 +62,9 @@ internal static class KeyOrder
     private static IEnumerable<KeyRow> Rows(DirectoryState s, KeyRange range)
     {
         var from = range.From;
+        if (!range.WithVersions && !s.Entries.HasPrefix(ObjectNames.Reserved))
+            return WithFolders(s, "", from, Scan(s, "", from));
+
         var plain = WithFolders(s, "", from, PlainEntries(s, from));
         var escapedFolders = Scan(s, ObjectNames.EscapedFolder, from)
             .Where(one => one.Entry is ChildEntry && !ObjectNames.IsPlain(one.Name));

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
@@ -15,25 +14,6 @@ namespace Eos.Namespace;
 /// <param name="Patience">One that is not read by then is not known.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SleepStores(IActorRef Snapshots, IEventReader Events, IPageStore Pages, TimeSpan Patience);
-
-/// <summary>Directories of this node that are awake, with their actors. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AwakeDirectories
-{
-    private readonly ConcurrentDictionary<DirectoryId, IActorRef> _actors = [];
-
-    public int Count => _actors.Count;
-
-    public bool Has(DirectoryId directory) => _actors.ContainsKey(directory);
-
-    /// <summary>In order of their numbers.</summary>
-    public ImmutableArray<DirectoryId> All => [.. _actors.Keys.OrderBy(d => d.Value)];
-
-    internal void Add(DirectoryId directory, IActorRef actor) => _actors[directory] = actor;
-
-    internal void Remove(DirectoryId directory, IActorRef actor) =>
-        _actors.TryRemove(KeyValuePair.Create(directory, actor));
-}
 
 /// <summary>
 /// Reads directories of one shard that sleep: an entity of that shard beside them, so that it lives where they live.

@@ -23,7 +23,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     /// <summary>Rows that are asked for where few may be needed.</summary>
     private const int FewRows = 16;
 
-    private const int FoldersAtOnce = 16;
+    private const int FoldersAtOnce = 32;
 
     private readonly ImmutableArray<KeyRow>.Builder _rows = ImmutableArray.CreateBuilder<KeyRow>();
     private readonly int _limit = Math.Clamp(request.Range.Limit, 1, KeyOrder.MaxRows);
@@ -116,7 +116,8 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             if (IsFull || _isAtEnd || HasPassed(folder) || !page.More)
                 return;
             var rows = Math.Min(Math.Max(FewRows, 4 * used), _limit - _rows.Count + FewRows);
-            if (await AskAsync(Question(page.Directory, folder, rows)) is not KeyPage next)
+            var query = Question(page.Directory, folder, rows);
+            if ((Facts.Awake?.Read(query) ?? await AskAsync(query)) is not KeyPage next)
                 return;
             page = next;
         }
@@ -185,6 +186,10 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             .Take(Math.Min(FoldersAtOnce, _limit - _rows.Count))
             .Select(row => Question(row.Folder, folder + row.Key, CommonPrefix(folder + row.Key) is null ? FewRows : 1))
             .ToList();
+        foreach (var query in next)
+            ahead[query.Directory] = Facts.Awake?.Read(query);
+
+        next.RemoveAll(query => ahead[query.Directory] is not null);
         foreach (var (question, reply) in next.Zip(await AskAllAsync(next)))
             ahead[question.Directory] = reply;
     }

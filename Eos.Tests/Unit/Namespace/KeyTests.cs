@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Api.KeyProtocol;
@@ -19,6 +20,33 @@ public sealed class KeyTests
     private NamespaceInMemory Eos => _bucket.Eos;
 
     private IEnumerable<string> Keys => _bucket.List().Select(row => row.Key);
+
+    [Theory]
+    [InlineData("", true, 1)]
+    [InlineData("/", true, 1)]
+    [InlineData("/", false, 41)]
+    public void A_listing_sends_no_message_to_folders_that_this_node_holds(string delimiter, bool holds, int messages)
+    {
+        var awake = new AwakeDirectories();
+        for (var i = 0; i < 40; i++)
+        {
+            _bucket.Put($"{i}/key");
+            var folder = Assert.IsType<DirectoryInformation>(Eos.Do(h => new Inform(h, $"{B}/{i}"))).Directory.Id;
+            awake.Add(folder, Akka.Actor.ActorRefs.Nobody, () => holds);
+            awake.Publish(folder, Akka.Actor.ActorRefs.Nobody, Eos.State(folder));
+        }
+        var expected = _bucket.List(delimiter: delimiter).Select(row => row.Key);
+        var request = new ListKeys(Eos.Head(), _bucket.At(""), delimiter, new("", "", 100, false));
+        var sent = 0;
+        Eos.Hearing = message => sent += message is KeyCommands.ReadKeys ? 1 : 0;
+
+        var listing = Eos.Do(
+            new ListKeysOperation(request, RecycleBin.Keeper, Eos.Facts with { Awake = awake }).RunAsync
+        );
+
+        Assert.Equal(expected, Assert.IsType<KeyListing>(listing).Rows.Select(row => row.Key));
+        Assert.Equal(messages, sent);
+    }
 
     [Fact]
     public void A_file_steps_aside_for_a_directory_and_comes_back()
