@@ -23,6 +23,9 @@ internal enum OrderKind
 
     /// <summary>Tells the records of the files with higher numbers than the order's. It has no capability.</summary>
     List = 6,
+
+    /// <summary>Computes missing stripes, and sends them to their new places. Accepted from format 5 on.</summary>
+    Rebuild = 7,
 }
 
 /// <summary>What is wrong with a replica or stripe. Append only.</summary>
@@ -76,7 +79,7 @@ internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId Fil
     /// <summary>Of a copy: the directory accepts it only on this condition.</summary>
     public PlaceCondition? Condition { get; init; }
 
-    /// <summary>Of a conversion: a capability to write the file.</summary>
+    /// <summary>Of a conversion: a capability to write the file. Of a rebuild: a line with one per stripe.</summary>
     public string Target { get; init; } = "";
 
     /// <summary>Of a list: how many records at most.</summary>
@@ -95,7 +98,13 @@ internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId Fil
 /// <summary>When a directory lets background work change the places of a file.</summary>
 /// <param name="Places">The file must still have exactly these, so that no job has its effect twice.</param>
 /// <param name="YieldFor">An update that began less than this ago goes first.</param>
-internal sealed record PlaceCondition(ImmutableArray<FsId> Places, TimeSpan YieldFor);
+internal sealed record PlaceCondition(ImmutableArray<FsId> Places, TimeSpan YieldFor)
+{
+    public bool Equals(PlaceCondition? other) =>
+        other is not null && YieldFor == other.YieldFor && Places.SequenceEqual(other.Places);
+
+    public override int GetHashCode() => HashCode.Combine(Places.Length, YieldFor);
+}
 
 /// <summary>Answers a <see cref="ReplicaOrder"/>.</summary>
 /// <param name="Why">None: it is done. A copy that is found bad is no failure of the order.</param>

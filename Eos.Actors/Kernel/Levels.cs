@@ -50,6 +50,12 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// </summary>
     public const int OfSites = 5;
 
+    /// <summary>
+    /// The first format in which data servers fetch the sources of a copy and send rebuilt stripes to each other, and
+    /// in which the metadata of an object is replaced in place.
+    /// </summary>
+    public const int OfServerCopies = 5;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 

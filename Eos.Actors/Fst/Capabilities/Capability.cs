@@ -13,8 +13,8 @@ public enum CapabilityOperation
     Delete = 3,
 
     /// <summary>
-    /// Never signed: what a server does when it makes one of its replicas again from others, as a write without a
-    /// client.
+    /// What a server does when it makes one of its replicas again from others, as a write without a client. It is
+    /// signed only for a server that sends a rebuilt stripe.
     /// </summary>
     Restore = 4,
 }
@@ -65,6 +65,12 @@ public sealed record Capability(
 
     /// <summary>A write: what comes are capabilities to read files, a line each. Each place has their bytes.</summary>
     internal bool IsJoin { get; init; }
+
+    /// <summary>A write: the head gets the same list, fetches the files, and stores them like any upload.</summary>
+    internal bool IsPull { get; init; }
+
+    /// <summary>A restore: the stripe that its bearer sends; null: the capability is for something else.</summary>
+    internal RebuiltStripe? Rebuilt { get; init; }
 
     /// <summary>No user waits for the bytes: a service moves them, and yields to users.</summary>
     internal bool IsBackground { get; init; }
@@ -128,6 +134,8 @@ public sealed record Capability(
         && Converts == other.Converts
         && IsWriteOnly == other.IsWriteOnly
         && IsJoin == other.IsJoin
+        && IsPull == other.IsPull
+        && Rebuilt == other.Rebuilt
         && IsBackground == other.IsBackground
         && Allowed == other.Allowed
         && Handle == other.Handle
@@ -138,6 +146,10 @@ public sealed record Capability(
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
 }
+
+/// <summary>Which stripe a filesystem is sent, and how it becomes a location of the file.</summary>
+/// <param name="Replaces">The dead filesystem whose place it takes; null: it is added.</param>
+internal sealed record RebuiltStripe(int Index, FsId? Replaces, PlaceCondition Condition);
 
 /// <summary>What the gateway has decided about an open file.</summary>
 /// <param name="Holder">Who has it open, and what was asked for. Only gateways read it.</param>

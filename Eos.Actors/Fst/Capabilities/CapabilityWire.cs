@@ -96,6 +96,21 @@ internal static class CapabilityWire
         }
     );
 
+    private static readonly Shape<RebuiltStripe> Rebuilt = new(
+        "rebuilt-stripe",
+        (v, w) =>
+        {
+            w.UInt(1, (uint)v.Index);
+            w.Optional(2, v.Replaces?.Value);
+            w.Part(3, OrderWire.Condition, v.Condition);
+        },
+        r => new RebuiltStripe(
+            (int)r.UInt32(1),
+            r.Optional(2) is { } fs ? new FsId(checked((uint)fs)) : null,
+            r.Part(3, OrderWire.Condition)
+        )
+    );
+
     /// <remarks>Field 6 was the filesystems without the addresses of their ports.</remarks>
     public static readonly Shape<Capability> Codec = new(
         "capability",
@@ -125,6 +140,8 @@ internal static class CapabilityWire
             w.Part(24, Client, c.Client);
             w.Text(32, c.Receipt);
             w.Flag(33, c.IsSmall);
+            w.Flag(40, c.IsPull);
+            w.Part(41, Rebuilt, c.Rebuilt);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -151,6 +168,8 @@ internal static class CapabilityWire
             Client = r.OptionalPart(24, Client),
             Receipt = r.Text(32),
             IsSmall = r.Flag(33),
+            IsPull = r.Flag(40),
+            Rebuilt = r.OptionalPart(41, Rebuilt),
         }
     );
 }

@@ -126,6 +126,7 @@ public static class SignedCapability
         {
             CapabilityOperation.Read => "reading",
             CapabilityOperation.Write => "writing",
+            CapabilityOperation.Restore => "restoring",
             _ => "deleting",
         };
 }
