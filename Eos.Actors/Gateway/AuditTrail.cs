@@ -113,7 +113,7 @@ internal sealed class AuditTrail(IActorRef? log)
             OpenUpdate => Of("UPDATE"),
             OpenRead => Of(AuditRecord.Read),
             KeyProtocol.FindKey { Opens: true } => Of(AuditRecord.Read),
-            KeyProtocol.ChangeKey { Change.Action: KeyAction.Publish } => Of(Publish),
+            KeyProtocol.ChangeKey { Change.Action: KeyAction.Publish or KeyAction.ReplaceMetadata } => Of(Publish),
             KeyProtocol.ChangeKey { Change: { Action: KeyAction.Remove, Version: var version } } => Of(
                 "DELETE",
                 version.Length > 0 ? [("version", version)] : []

@@ -61,6 +61,8 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private bool IsHead => _here.Position == 0;
 
+    private bool TakesList => _here.Capability.IsJoin || (_here.Capability.IsPull && IsHead);
+
     /// <summary>The checksum of what this server gets: all of the file, or a stripe.</summary>
     private ChecksumType SumType => _here.TakesStripe ? StripeMark.Checksum : _here.Capability.Content.Checksum.Type;
 
@@ -87,7 +89,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// <summary>Takes the next bytes. Null: it has them, and takes more.</summary>
     /// <param name="at">Files are stored whole: where the bytes before have ended.</param>
     public Task<TransferRefusal?> WriteAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel) =>
-        at == _size && !_here.Capability.IsJoin
+        at == _size && !TakesList
             ? TransferStep.Run(StoreAsync(bytes, cancel))
             : Task.FromResult<TransferRefusal?>(
                 new TransferRefusal(Errno.NotSupported, $"byte {_size} comes next, not {at}: files are stored whole")
@@ -96,9 +98,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// <summary>Takes all that the source has. Null: it has them.</summary>
     public Task<TransferRefusal?> ReceiveAsync(PipeReader source, CancellationToken cancel) =>
         TransferStep.Run(
-            _here.Capability.IsJoin
-                ? JoinAsync(source, cancel)
-                : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
+            TakesList ? JoinAsync(source, cancel) : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
         );
 
     /// <summary>
@@ -169,24 +169,17 @@ public sealed partial class FileWriter : IAsyncDisposable
             );
     }
 
-    /// <summary>The place behind gets the list, and joins its own replicas meanwhile.</summary>
+    /// <summary>In a join, the place behind gets the list, and joins its own replicas meanwhile.</summary>
     private async Task JoinAsync(PipeReader source, CancellationToken cancel)
     {
-        var list = new ArrayBufferWriter<byte>();
-        await ReceiveAllAsync(source, KeepAsync, cancel);
-        var parts = PartJoin.Parse(list.WrittenSpan, _parts.Keys(), _parts.Clock.Now);
-        if (_next is not null)
-            await _next.SendAllAsync(list.WrittenMemory, cancel);
-        foreach (var part in parts)
-            await PartJoin.AppendAsync(_gate.Disk, _upload!, part, bytes => StoreAsync(new(bytes), cancel));
-
-        Task KeepAsync(ReadOnlySequence<byte> bytes)
-        {
-            if (list.WrittenCount + bytes.Length > PartJoin.MaxListBytes)
-                throw new EosException(Errno.TooBig, "the list of parts is too long");
-            list.Write(bytes.ToArray());
-            return Task.CompletedTask;
-        }
+        var join = new PartJoin(_parts, _settings, _gate, bytes => StoreAsync(new(bytes), cancel));
+        await ReceiveAllAsync(source, join.AddToListAsync, cancel);
+        if (_next is not null && _here.Capability.IsJoin)
+            await _next.SendAllAsync(join.List, cancel);
+        foreach (var part in join.Parse())
+            await (
+                _here.Capability.IsJoin ? join.AppendAsync(_upload!, part.Capability) : join.PullAsync(part, cancel)
+            );
     }
 
     private async Task ReceiveAllAsync(

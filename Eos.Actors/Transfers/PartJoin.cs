@@ -5,31 +5,73 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Makes an upload of files that lie on its own disk, so that their bytes pass no link.</summary>
-internal static class PartJoin
+/// <summary>Makes an upload of stored files, so that their bytes pass through no gateway or client.</summary>
+/// <param name="write">Takes the next bytes of the upload.</param>
+internal sealed class PartJoin(
+    DataServerParts server,
+    TransferSettings settings,
+    IFilesystemGate gate,
+    Func<ReadOnlyMemory<byte>, Task> write
+)
 {
     /// <summary>Of the capabilities for 10 000 parts.</summary>
-    public const int MaxListBytes = 32 << 20;
+    private const int MaxListBytes = 32 << 20;
 
-    /// <summary>The parts that a list names: a capability to read in each line.</summary>
-    public static List<Capability> Parse(ReadOnlySpan<byte> list, CapabilityKeys keys, Instant now) =>
+    private const int PullBytes = 1 << 20;
+
+    private readonly ArrayBufferWriter<byte> _list = new();
+
+    /// <summary>Names the parts, by a capability to read in each line.</summary>
+    public ReadOnlyMemory<byte> List => _list.WrittenMemory;
+
+    public Task AddToListAsync(ReadOnlySequence<byte> bytes)
+    {
+        if (_list.WrittenCount + bytes.Length > MaxListBytes)
+            throw new EosException(Errno.TooBig, "the list of parts is too long");
+        _list.Write(bytes.ToArray());
+        return Task.CompletedTask;
+    }
+
+    public List<ChainGrant> Parse() =>
         [
-            .. from line in Encoding.ASCII.GetString(list).Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            let check = SignedCapability.Open(line, keys, now)
+            .. from line in Encoding.ASCII.GetString(List.Span).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            let check = SignedCapability.Open(line, server.Keys(), server.Clock.Now)
             let refusal = check.Refusal ?? SignedCapability.Compare(check.Capability!, CapabilityOperation.Read)
-            select refusal is null ? check.Capability! : throw new EosException(refusal.Why, refusal.Text),
+            select refusal is null
+                ? new ChainGrant(check.Capability!, line, check.Capability!.Locations.IndexOf(gate.Id))
+                : throw new EosException(refusal.Why, refusal.Text),
         ];
 
-    /// <summary>Every byte is read and checked, also where the disk shares it. EXDEV: the part is not here.</summary>
-    /// <param name="write">Takes the next bytes of the upload.</param>
-    public static async Task AppendAsync(
-        IDisk disk,
-        IResumableUpload upload,
-        Capability part,
-        Func<ReadOnlyMemory<byte>, Task> write
-    )
+    /// <summary>Reads a part wherever it lies, and verifies it. EXDEV: it can't be read from here.</summary>
+    public async Task PullAsync(ChainGrant part, CancellationToken cancel)
     {
-        using var bytes = Open(disk, part);
+        var (path, content) = (part.Capability.Path, part.Capability.Content);
+        var elsewhere = part.Position < 0 ? new EosException(Errno.NoDevice, "it is on other filesystems") : null;
+        await using var bytes = await FromSourceAsync(
+            FileReader.OpenBytesAsync(server.Peers, settings, new(part, gate), alone: false, elsewhere, cancel)
+        );
+        if (bytes.Record.Generation > part.Capability.Generation)
+            throw new EosException(Errno.CrossDevice, $"{path} was changed meanwhile");
+
+        using var sum = ChecksumStream.Create(content.Checksum.Type);
+        using var buffer = MemoryPool<byte>.Shared.Rent(PullBytes);
+        for (var at = 0L; at < bytes.Length; )
+        {
+            var into = buffer.Memory[..(int)Math.Min(PullBytes, bytes.Length - at)];
+            var read = await FromSourceAsync(bytes.ReadAsync(into, at, cancel).AsTask());
+            sum.Append(into.Span[..read]);
+            await write(into[..read]);
+            at += read;
+        }
+
+        if (content.Checksum.Hex.Length > 0 && sum.FinishValue() != content.Checksum)
+            throw new EosException(Errno.CrossDevice, $"{path} does not have its checksum");
+    }
+
+    /// <summary>Every byte is read and checked, also where the disk shares it. EXDEV: the part is not here.</summary>
+    public async Task AppendAsync(IResumableUpload upload, Capability part)
+    {
+        using var bytes = Open(gate.Disk, part);
         var head = bytes.Head;
         if (
             head is not { Stripe: null, Blocks: not null }
@@ -46,6 +88,13 @@ internal static class PartJoin
             await write(buffer.Memory[..read]);
             at += read;
         }
+    }
+
+    /// <summary>With any other errno, the client would blame the filesystem of the upload and avoid it.</summary>
+    private static async Task<T> FromSourceAsync<T>(Task<T> read)
+    {
+        var (value, error) = await TransferStep.Run(read);
+        return error is null ? value! : throw new EosException(Errno.CrossDevice, error.Text);
     }
 
     private static IStoredBytes Open(IDisk disk, Capability part)

@@ -36,7 +36,7 @@ public sealed class PartJoinTests
     }
 
     [Fact]
-    public async Task Stripes_are_joined_through_the_node_and_a_damaged_part_by_its_other_replica()
+    public async Task Stripes_are_joined_by_their_server_and_a_damaged_part_by_its_other_replica()
     {
         await using var nodes = await EosNodes.StartedAsync(3, "--set", "eos.fst.filesystems=2");
         var node = nodes[0];

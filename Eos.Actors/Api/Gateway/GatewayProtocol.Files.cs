@@ -174,7 +174,7 @@ public static partial class GatewayProtocol
         /// <summary>The same, but only what the client itself syncs or closes is kept.</summary>
         HandleAllOrNothing = 2,
 
-        /// <summary>One transfer that names files, whose bytes each place puts together on its own disk.</summary>
+        /// <summary>One transfer that names files, whose bytes the data servers put together.</summary>
         Join = 3,
     }
 

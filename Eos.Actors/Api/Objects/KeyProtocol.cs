@@ -36,14 +36,14 @@ internal static class KeyProtocol
         string IRequest.Command => "Mkdir";
     }
 
-    /// <summary>Answered <see cref="KeyFound"/> with the version that was removed, or the new marker.</summary>
+    /// <summary>Answered <see cref="KeyFound"/> with the removed or rewritten version, or the new marker.</summary>
     public sealed record ChangeKey(Head Head, KeyAddress At, KeyChange Change) : IKeyRequest
     {
         string IRequest.Command =>
             Change.Action switch
             {
                 KeyAction.Publish => "Rename",
-                KeyAction.Describe => "AttrSet",
+                KeyAction.Describe or KeyAction.ReplaceMetadata => "AttrSet",
                 _ => "Rm",
             };
     }
@@ -162,6 +162,12 @@ internal enum KeyAction
 
     /// <summary>A staged copy of its file replaces a hard link.</summary>
     Unshare = 6,
+
+    /// <summary>
+    /// The current version becomes what a copy onto itself with these attributes would be, and keeps its bytes.
+    /// ENOTSUP: that takes a new file. Nodes accept it from format 5 on.
+    /// </summary>
+    ReplaceMetadata = 7,
 }
 
 /// <summary>What becomes of a key, in one step.</summary>

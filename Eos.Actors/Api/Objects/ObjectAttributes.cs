@@ -117,6 +117,10 @@ internal static class ObjectAttributes
                 Attributes = file.Attributes.RemoveRange(file.Attributes.Keys.Except(Listed)),
             };
 
+    /// <summary>The attributes that describe the bytes, and so are true of a copy too.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> OfContents(FileRecord file) =>
+        file.Attributes.Where(one => one.Key != Upload && OfBytes.Contains(one.Key));
+
     public static ImmutableSortedDictionary<string, string> AfterUpdate(
         ImmutableSortedDictionary<string, string> attributes
     ) => attributes.IsEmpty ? attributes : attributes.RemoveRange(OfBytes);

@@ -49,6 +49,7 @@ internal static class KeyRules
                 meant,
                 facts
             ),
+            KeyAction.ReplaceMetadata => ReplaceMetadata(s, c, key, facts),
             KeyAction.Describe when meant is not null => Describe(s, c, meant, facts),
             KeyAction.Describe => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             _ => c.Refuse(Errno.Invalid, "no such change of a key"),
@@ -159,6 +160,35 @@ internal static class KeyRules
             .And(new AttributesChanged(stamp, upload.Name, attributes, []))
             .And(new EntryRenamed(stamp, upload.Name, key.Place) { Leaves = leaves });
         return decision with { Effects = decision.Effects.AddRange(effects), Until = leaves?.Number };
+    }
+
+    /// <summary>It takes the rights of an overwrite. The file is born again, which restarts its lifecycle.</summary>
+    private static Decision ReplaceMetadata(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
+    {
+        var caller = c.Call.Caller;
+        if (
+            c.Change.Versioning == BucketVersioning.Enabled
+            || key.Current is not { File: { IsLink: false } file } current
+            || !file.IsNullVersion()
+            || file.IsOffline()
+            || s.Current.ContainsKey(current.Name)
+            || file.Owner.Uid != OwnershipRules.OwnerOfNew(caller, s.Self!).Uid
+        )
+            return c.Refuse(Errno.NotSupported, $"a copy of '{c.Name}' onto itself is a new file");
+
+        var denied = AccessRules.Check(caller, s.Self!, Intent.Create)
+            ?? AccessRules.Check(caller, s.Self!, Intent.Update, current)
+            ?? RetentionRules.Validate(caller, Intent.Update, file)
+            ?? LockRules.Against(file, caller.Uid, caller.App, facts.Now);
+        if (denied is not null)
+            return c.Refuse(denied);
+
+        var attributes = ObjectAttributes
+            .AfterOverwrite(file.Attributes)
+            .SetItems(NewAttributes(c.Change))
+            .SetItems(ObjectAttributes.OfContents(file));
+        var rewritten = file with { Times = Times.At(facts.Now), Attributes = attributes };
+        return Done(c).And(new FileMade(c.StampAt(facts), current.Name, rewritten));
     }
 
     /// <summary>Two requests that complete one upload make one version.</summary>

@@ -175,6 +175,7 @@ internal static class FeedRules
             return null;
         if (
             (x.Id, x.Content.Size, x.Content.Generation, x.Link) != (y.Id, y.Content.Size, y.Content.Generation, y.Link)
+            || x.Times.Born != y.Times.Born // An object was copied onto itself.
         )
             return ChangeKind.Written;
         return

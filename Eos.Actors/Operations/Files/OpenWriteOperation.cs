@@ -306,7 +306,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         };
         if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
             return (choice, near, null);
-        if (request.Opening == Opening.Join)
+        if (request.Opening == Opening.Join && Facts.Format < Levels.OfServerCopies)
             return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
         var bytesAreHere = isSmall || request.Supersedes.Length > 0;
@@ -342,6 +342,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 $"{path}: a filesystem that was chosen is not known any more"
             );
         var hasDraft = handle is { IsDirect: false };
+        var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Beside.Contains(fs));
         var capability = new Capability(
             CapabilityOperation.Write,
             opened.Open.Id,
@@ -365,7 +366,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Handle = handle,
             Client = client,
             Allowed = hasDraft ? plan.Limit : null,
-            IsJoin = request.Opening == Opening.Join,
+            IsJoin = request.Opening == Opening.Join && isBeside,
+            IsPull = request.Opening == Opening.Join && !isBeside,
             Receipt = opened.Receipt,
             IsSmall = IsSmall(options),
         };

@@ -41,6 +41,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var answer = Change switch
         {
             { Action: KeyAction.Publish } => await PublishAsync(),
+            { Action: KeyAction.ReplaceMetadata } => await ReplaceMetadataAsync(),
             { Action: KeyAction.Remove, Version: "", Versioning: not BucketVersioning.Off } => await HideAsync(),
             { Action: KeyAction.Remove } => await RemoveAsync(),
             _ => await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory"),
@@ -121,6 +122,23 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             && stored.File.Id == staged
             ? await events!.FireAsync(WorkflowNames.CloseWrite, Folder.Child(stored.Name), folder.Record, stored.File)
                 ?? answer
+            : answer;
+    }
+
+    private async Task<IFinal> ReplaceMetadataAsync()
+    {
+        var (folder, end) = await KnowEffectiveAsync(Folder);
+        if (end is not null)
+            return end;
+        if (Facts.Format < Levels.OfServerCopies || VersionRules.Wanted(folder.Record.Attributes) > 0)
+            return Refuse(Errno.NotSupported, $"a copy of '{Name}' onto itself is a new file");
+
+        var answer = await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
+        return
+            answer is KeyFound
+            && await LookUpAsync("") is ({ Entry: FileEntry { File: var file } }, null)
+            && file.Open == Change.Expects
+            ? new KeyFound(Op, "", file)
             : answer;
     }
 

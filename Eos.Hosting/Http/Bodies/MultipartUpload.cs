@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
@@ -44,22 +43,9 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder)
 {
     public const int MaxParts = 10_000;
 
-    private const int OpensAtOnce = 16;
-
     /// <summary>Makes the directory, unless an earlier request has.</summary>
     public static async Task<MultipartUpload> BeginAsync(EosClient client, KeyAddress at, CancellationToken cancel) =>
         new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cancel));
-
-    /// <summary>Writes the bytes of the parts, one after the other.</summary>
-    public static async Task CopyAsync(
-        IEnumerable<FileSnapshot> parts,
-        System.IO.Pipelines.PipeWriter to,
-        CancellationToken cancel
-    )
-    {
-        foreach (var part in parts)
-            await part.CopyToAsync(to.AsStream(leaveOpen: true), null, cancel);
-    }
 
     /// <summary>The parts by their numbers, in the order of their names.</summary>
     /// <param name="first">The first name.</param>
@@ -77,68 +63,15 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder)
             ),
         ];
 
-    /// <summary>
-    /// Stores the parts as one file: on their own disks if the file can lie there, else through this node.
-    /// </summary>
-    public async Task<Stored> JoinAsync(
+    /// <summary>Stores the parts as one file, which takes over their quota.</summary>
+    public Task<Stored> JoinAsync(
         string path,
         List<FileSnapshot> parts,
         PutOptions options,
         CancellationToken cancel
-    )
-    {
-        var size = (ulong)parts.Sum(part => part.Size);
-        options = options with { Size = size, Parts = Folder };
-        var shared = parts
-            .Select(part => part.File.Content.Locations.AsEnumerable())
-            .Aggregate((all, next) => all.Intersect(next).ToList());
-        if (
-            shared.Any()
-            && !parts.Exists(part => part.File.Content.Layout.IsCoded)
-            && options.Query.Keys.All(key => key == ModifiedOption)
-        )
-        {
-            try
-            {
-                var join = options with { Opening = Opening.Join, Beside = [.. shared] };
-                return await Client.PutAsync(path, await OpenAllAsync(parts, cancel), join, cancel: cancel) with
-                {
-                    Size = size,
-                };
-            }
-            catch (EosException elsewhere)
-                when (elsewhere.Why is not (Errno.NoEntry or Errno.NotPermitted or Errno.QuotaExceeded))
-            {
-                // a disk is full, damaged or away: other replicas and places may do
-            }
-        }
-
-        return await BytePipe.StoreAsync(
-            Client,
-            path,
-            options with
-            {
-                Replay = 0,
-            },
-            (to, ended) => CopyAsync(parts, to, ended),
-            cancel
-        );
-    }
+    ) => FileJoin.StoreAsync(Client, path, parts, options with { Parts = Folder }, cancel);
 
     /// <summary>What can't be removed now expires, so a failure does not change the answer to the request.</summary>
     public async Task DropAsync() =>
         await Client.DropUploadAsync(At, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private static async Task<Stream> OpenAllAsync(List<FileSnapshot> parts, CancellationToken cancel)
-    {
-        var list = new MemoryStream();
-        foreach (var some in parts.Chunk(OpensAtOnce))
-        {
-            foreach (var place in await Task.WhenAll(some.Select(part => part.OpenAsync([], cancel))))
-                list.Write(Encoding.ASCII.GetBytes($"{place.Capability}\n"));
-        }
-
-        list.Position = 0;
-        return list;
-    }
 }

@@ -70,7 +70,7 @@ internal static partial class ChunkedUploads
         };
         if (sums.Count > 0)
             await BytePipe.PassAsync(
-                (to, cancel) => MultipartUpload.CopyAsync(parts, to, cancel),
+                (to, cancel) => FileJoin.CopyAsync(parts, to, cancel),
                 bytes => VerifyAsync(bytes, sums, call.Cancel),
                 call.Cancel
             );

@@ -84,6 +84,18 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         });
     }
 
+    /// <summary>Has the data servers copy the bytes. The copy has the ETag and checksums of its source.</summary>
+    public Task<FileRecord> StoreCopyAsync(FileSnapshot source, ImmutableSortedDictionary<string, string> attributes)
+    {
+        var all = attributes
+            .SetItems(ObjectAttributes.OfContents(source.File))
+            .SetItem(ObjectAttributes.ETag, ObjectHeaders.Tag(source.File));
+        var options = new PutOptions { Query = NoOptions.Add(CopyOptions.Source, source.Path) };
+        return StoreAsync(options, async (path, how) =>
+            new(await FileJoin.StoreAsync(Upload.Client, path, [source], how, Call.Cancel), all)
+        );
+    }
+
     /// <inheritdoc cref="KeyUpload.StoreAsync"/>
     public Task<FileRecord> StoreAsync(PutOptions options, Func<string, PutOptions, Task<StoredObject>> upload) =>
         RecordOfAsync(

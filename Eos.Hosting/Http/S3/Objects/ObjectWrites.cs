@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
+using Eos.Fst;
+using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
@@ -33,8 +35,18 @@ internal static class ObjectWrites
         target = source.TakesVersionIds ? target.WithVersionId($"{Guid.NewGuid()}") : target;
         target = target with { CopyOf = source.Path };
         var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
-        var kind = request.Header("x-amz-checksum-algorithm") ?? ObjectHeaders.ChecksumOf(source.File)?.Kind;
-        var file = await CopyAsync(target, source, null, kind is null ? null : ObjectChecksum.Named(kind), attributes);
+        var known = ObjectHeaders.ChecksumOf(source.File);
+        var asked = request.Header("x-amz-checksum-algorithm");
+        var sum = (asked ?? known?.Kind) is { } kind ? ObjectChecksum.Named(kind) : null;
+        var keepsSums = asked is null || (known is { IsComposite: false } && known.Kind == sum!.Kind);
+        var file = isItself && keepsSums ? await ReplaceMetadataAsync(target, source, attributes) : null;
+
+        // A small object is stored with one commit, which costs less than a transfer between servers.
+        file ??= await (
+            keepsSums && source.Size > Capability.SmallBytes
+                ? S3Xml.KeepAliveAsync(call, target.StoreCopyAsync(source, attributes))
+                : CopyAsync(target, source, null, sum, attributes)
+        );
         target.Describe(file);
         await AnswerCopyAsync(call, "CopyObjectResult", file);
     }
@@ -115,6 +127,33 @@ internal static class ObjectWrites
             S3Xml.Date("LastModified", file.Times.Modified),
             ObjectHeaders.ChecksumOf(file)?.Xml
         );
+
+    /// <returns>Null: the copy must be a new file.</returns>
+    private static async Task<FileRecord?> ReplaceMetadataAsync(
+        NewObject target,
+        FoundObject source,
+        ImmutableSortedDictionary<string, string> attributes
+    )
+    {
+        var upload = target.Upload;
+        if (!source.TakesVersionIds) // A gateway of the previous release does not know the action.
+            return null;
+
+        upload.Condition?.Invoke(source.File);
+        var change = new KeyChange(KeyAction.ReplaceMetadata, upload.Versioning)
+        {
+            Attributes = attributes,
+            Expects = source.File.Open,
+        };
+        try
+        {
+            return await upload.Client.ChangeKeyAsync(upload.At, change, target.Call.Cancel) ?? source.File;
+        }
+        catch (EosException error) when (error.Why == Errno.NotSupported)
+        {
+            return null;
+        }
+    }
 
     private static bool IsOfNothing(KeyValuePair<string, string> header) =>
         header is { Key: "x-amz-checksum-crc32", Value: "AAAAAA==" } or { Key: "x-amz-sdk-checksum-algorithm" };

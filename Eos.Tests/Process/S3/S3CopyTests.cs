@@ -1,0 +1,80 @@
+using Amazon.S3;
+using Amazon.S3.Model;
+using Eos.Tests.Support;
+using static Eos.Tests.Support.S3User;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>CopyObject of objects that are too large for the path of small files.</summary>
+[Collection(nameof(S3Test))]
+public sealed class S3CopyTests(OneNode one) : S3Test(one)
+{
+    private static readonly string Text = new('x', 100_000);
+
+    [Fact]
+    public async Task A_copy_has_the_ETag_of_its_source_unless_a_new_checksum_is_computed()
+    {
+        var bytes = HttpFiles.Bytes(1, 100_000);
+        var source = await Ann.CompleteMultipartUploadAsync(await Ann.PutPartsAsync(B, "f", bytes));
+        var summed = CopyTo("summed");
+        summed.ChecksumAlgorithm = ChecksumAlgorithm.SHA256;
+
+        Assert.Equal(source.ETag, (await Ann.CopyObjectAsync(CopyTo("folder/copy"))).ETag);
+        Assert.Equal(
+            Convert.ToBase64String(System.Security.Cryptography.SHA256.HashData(bytes)),
+            (await Ann.CopyObjectAsync(summed)).ChecksumSHA256
+        );
+        await Ann.DeleteObjectAsync(B, "f");
+        Assert.Equal(bytes, await Ann.ReadBytesAsync(B, "folder/copy"));
+    }
+
+    [Fact]
+    public async Task New_metadata_keep_the_file_and_take_the_right_to_overwrite_it()
+    {
+        var put = await Ann.PutAsync(B, "f", Text, request =>
+        {
+            request.Metadata.Add("old", "1");
+            request.CannedACL = S3CannedACL.PublicRead;
+        });
+        var id = await MustAsync("fileinfo", $"{Folder}/f", "--fxid");
+        using var nobody = Nobody(Node);
+        await RefusedAsync("AccessDenied", nobody.CopyObjectAsync(CopyTo("f")));
+
+        Assert.Equal(put.ETag, (await Ann.CopyObjectAsync(CopyTo("f"))).ETag);
+
+        Assert.Equal(id, await MustAsync("fileinfo", $"{Folder}/f", "--fxid"));
+        Assert.Equal(["x-amz-meta-new"], (await Ann.GetObjectMetadataAsync(B, "f")).Metadata.Keys);
+        Assert.Equal(Text, await Ann.ReadAsync(B, "f"));
+        await RefusedAsync("AccessDenied", nobody.ReadAsync(B, "f"));
+    }
+
+    [Fact]
+    public async Task New_metadata_are_a_new_version_where_versions_are_kept()
+    {
+        await Ann.PutAsync(B, "f", Text);
+        await Ann.PutBucketVersioningAsync(
+            new()
+            {
+                BucketName = B,
+                VersioningConfig = new() { Status = VersionStatus.Enabled },
+            }
+        );
+
+        var copy = await Ann.CopyObjectAsync(CopyTo("f"));
+
+        Assert.Empty((await Ann.GetObjectMetadataAsync(B, "f", "null")).Metadata.Keys);
+        Assert.Single((await Ann.GetObjectMetadataAsync(B, "f", copy.VersionId)).Metadata.Keys);
+        Assert.Equal(Text, await Ann.ReadAsync(B, "f"));
+    }
+
+    private CopyObjectRequest CopyTo(string key) =>
+        new()
+        {
+            SourceBucket = B,
+            SourceKey = "f",
+            DestinationBucket = B,
+            DestinationKey = key,
+            MetadataDirective = S3MetadataDirective.REPLACE,
+            Metadata = { ["new"] = "1" },
+        };
+}

@@ -1,0 +1,73 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+/// <summary>When the copy of an object onto itself keeps its file.</summary>
+public sealed class KeyMetadataTests
+{
+    private const string B = BucketInMemory.Path;
+
+    private static readonly KeyChange Replace = new(KeyAction.ReplaceMetadata, BucketVersioning.Off);
+
+    private readonly BucketInMemory _bucket = new();
+
+    private NamespaceInMemory Eos => _bucket.Eos;
+
+    [Fact]
+    public void The_object_keeps_its_replicas_and_is_new_to_the_lifecycle_and_the_feed()
+    {
+        _bucket.Put("f", 3, (ObjectAttributes.ETag, "abc"), (ObjectAttributes.Tags, "a=b"));
+        var before = _bucket.Find("f")!;
+        Eos.Damage(_bucket.Record.Id, s => s with { Self = s.Self! with { Tree = s.Self.Id } });
+        Eos.Deleting = _ => Assert.Fail("a replica is deleted");
+        Eos.Now += TimeSpan.FromDays(1);
+
+        Assert.IsType<KeyFound>(_bucket.Change("f", Replace));
+
+        var after = _bucket.Find("f")!;
+        Assert.Equal((before.Id, before.Open, Eos.Now), (after.Id, after.Open, after.StoredAt()));
+        Assert.Equal([ObjectAttributes.ETag], after.Attributes.Keys);
+        Assert.Equal(ChangeKind.Written, Assert.Single(Eos.Feed).Kind);
+    }
+
+    [Fact]
+    public void A_lock_forbids_it_and_links_versions_and_other_owners_need_a_new_file()
+    {
+        _bucket.Put("held", 3, (ObjectAttributes.LegalHold, "ON"));
+        _bucket.Put("linked");
+        _bucket.Put("f");
+        Eos.Do(h => new MountProtocol.MakeHardLink(h, $"{B}/linked", $"{B}/second"));
+
+        Assert.Equal(Errno.NotPermitted, ErrorOf("held"));
+        Assert.Equal(Errno.NotSupported, ErrorOf("linked"));
+        Assert.Equal(Errno.NotSupported, ErrorOf("f", uid: 0));
+        Eos.Must(h => new ChangeAttributes(h, B, NoOptions.Add("sys.versioning", "2"), "", false));
+        Eos.ForgetWays();
+        Assert.Equal(Errno.NotSupported, ErrorOf("f"));
+    }
+
+    [Fact]
+    public void Nodes_of_the_previous_release_get_neither_the_change_nor_a_source_to_fetch()
+    {
+        _bucket.Put("f");
+        var (root, facts) = (RecycleBin.Keeper, Eos.Facts with { Roster = () => new(0, [], []) { Format = 4 } });
+        var change = new ChangeKeyOperation(new ChangeKey(Eos.Head(), _bucket.At("f"), Replace), root, facts);
+        var join = new OpenWrite(Eos.Head(), $"{B}/copy", 1 << 20, true, null) { Opening = Opening.Join };
+        Eos.Hearing = message => Assert.IsNotType<KeyCommands.AlterKey>(message);
+
+        Assert.Equal(Errno.NotSupported, Assert.IsType<Refused>(Eos.Do(change.RunAsync)).Why);
+        Assert.Equal(
+            Errno.CrossDevice,
+            Assert.IsType<Refused>(Eos.Do(new OpenWriteOperation(join, root, facts).RunAsync)).Why
+        );
+    }
+
+    private Errno ErrorOf(string key, uint uid = BucketInMemory.Owner) =>
+        Assert.IsType<Refused>(_bucket.Change(key, Replace, uid)).Why;
+}
