@@ -12,6 +12,7 @@ using Eos.Services;
 using Eos.Transfers;
 using Eos.Uplinks;
 using static Eos.Kv.SystemProtocol;
+using Gates = System.Collections.Concurrent.ConcurrentDictionary<Eos.Kernel.FsId, Eos.Fst.IFilesystemGate>;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos;
@@ -20,6 +21,9 @@ namespace Eos;
 internal static class FilesystemStart
 {
     private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<ulong, Throttle>> Throttles = [];
+
+    /// <summary>The running filesystems behind each data port.</summary>
+    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<(string, int), Gates>> Ports = [];
 
     public static EosFilesystem Run(
         ActorSystem system,
@@ -41,6 +45,8 @@ internal static class FilesystemStart
         var index = NodeShards.KeepsRows(system)
             ? new IndexReader(KvGroup.Get(system).Client.LookAsync, handles.Uplink)
             : null;
+        var gates = Ports.GetOrCreateValue(system).GetOrAdd((identity.Host, identity.Port), _ => new Gates());
+        var transfers = Transfers.TransferSettings.From(endpoints);
         var parts = new FilesystemParts(
             identity,
             status,
@@ -63,16 +69,18 @@ internal static class FilesystemStart
                     Gate(self),
                     Peers(),
                     RestoreSettings.From(new Settings(config, "eos.fst.restore")),
-                    Transfers.TransferSettings.From(endpoints)
+                    transfers
                 ),
         };
         var actor = system.StartActor(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
         LeaveInOrder(system, identity.Id, actor, settings.LeaveTimeout);
         if (packed is not null)
             _ = CloseAfterAsync(actor, system, packed);
+        _ = RegisterAsync(gates, Gate(actor), actor);
         return new EosFilesystem(actor, Gate(actor));
 
-        PeerPort Peers() => new(endpoints.Duration("peer-timeout")) { Ring = KeyRing.Find(system) };
+        PeerPort Peers() =>
+            new(endpoints.Duration("peer-timeout")) { Ring = KeyRing.Find(system), Local = (gates, transfers) };
 
         Task<IAnswer> ReadIndexAsync(ScanIndex scan) => index!.ReadAsync(scan, settings.Sweep.RetryInterval);
 
@@ -125,6 +133,13 @@ internal static class FilesystemStart
             ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, StoreRows.Timeout)
             : null;
         return new DiskAdmission(disk.Folder, store, new FileIdGuard(disk, store, handles.Directories, find));
+    }
+
+    private static async Task RegisterAsync(Gates gates, IFilesystemGate gate, IActorRef filesystem)
+    {
+        gates[gate.Id] = gate;
+        await filesystem.WatchAsync().ConfigureAwait(false);
+        gates.TryRemove(KeyValuePair.Create(gate.Id, gate));
     }
 
     private static async Task CloseAfterAsync(IActorRef filesystem, ActorSystem system, PackedDisk disk)

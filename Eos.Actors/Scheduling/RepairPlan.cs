@@ -60,6 +60,40 @@ internal static class RepairPlan
         return steps.Find(step => step is not RepairStep.Stuck) ?? steps.FirstOrDefault() ?? Spread(q);
     }
 
+    /// <summary>
+    /// The missing stripes that one of the sources computes in one pass, and their places. Empty: each target makes its
+    /// own, because it is unknown what is missing, or the only target is on a node with a source.
+    /// </summary>
+    public static List<(int Stripe, RepairStep.Copy Copy)> Rebuilds(RepairQuestion q)
+    {
+        var health = q.Health;
+        if (
+            health is not { Layout.IsCoded: true, Spare: >= 0, Bad: [], Away: [], Surplus: [] }
+            || health.Good.Any(place => place.Stripe is null)
+        )
+            return [];
+
+        var copies = new List<(int Stripe, RepairStep.Copy Copy)>();
+        var present = health.Good.Select(place => place.Stripe!.Value);
+        var excluded = q.Excluded.AddRange(health.Dead.Select(place => place.Fs));
+        foreach (var stripe in Enumerable.Range(0, health.Layout.Stripes).Except(present))
+        {
+            if (Wanted(q with { Health = health, Excluded = excluded }).First() is not RepairStep.Copy copy)
+                break;
+            copies.Add((stripe, copy));
+            health = health with
+            {
+                Good = health.Good.Add(new FilePlace(copy.Target, Presence.Online)),
+                Dead = health.Dead.RemoveAll(place => place.Fs == copy.Replaces),
+            };
+        }
+
+        if (copies is not [var only])
+            return copies;
+        var node = q.Candidates.First(candidate => candidate.Fs == only.Copy.Target).Node;
+        return q.Health.Good.Any(place => place.Node == node) ? [] : copies;
+    }
+
     /// <summary>Whether a move to that node leaves the file as safe against the loss of a node as it is.</summary>
     public static bool KeepsSpread(FileHealth health, FilePlace from, string node)
     {

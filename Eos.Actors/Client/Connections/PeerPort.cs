@@ -24,6 +24,9 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>Query key of a GET that makes the pin, which lasts until the client closes the connection.</summary>
     internal const string HoldQuery = "hold";
 
+    /// <summary>Query key of a PUT that brings a stripe from <see cref="StripeRebuild"/>.</summary>
+    internal const string RebuiltQuery = "rebuilt";
+
     /// <summary>Header of a whole replica or stripe: <see cref="BlockHoles.ToText"/>.</summary>
     internal const string HolesHeader = "X-Eos-Holes";
 
@@ -34,6 +37,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     /// <summary>The keys that data ports with TLS show; null: this node has none.</summary>
     internal KeyRing? Ring { get; init; }
+
+    /// <summary>The filesystems of this node, whose stripes are read directly; null: none is.</summary>
+    internal (
+        IReadOnlyDictionary<FsId, IFilesystemGate> Gates,
+        Transfers.TransferSettings Settings
+    )? Local { get; init; }
 
     public async Task<PeerReplica> StoreAsync(
         ChainGrant to,
@@ -47,6 +56,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             HttpMethod.Put,
             to,
             $"&{FstProtocol.ModifiedQuery}={modified.Nanoseconds.ToString(CultureInfo.InvariantCulture)}"
+                + (to.Capability.Rebuilt is null ? "" : $"&{RebuiltQuery}=1")
         );
         request.Content = new Body(size, write);
         if (to.Capability.Updates is not null)
@@ -86,6 +96,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     public async Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel)
     {
+        if (
+            from.Capability.Content.Layout.IsCoded
+            && Local is var (gates, settings)
+            && gates.TryGetValue(from.Place.Fs, out var gate)
+            && await LocalStripe.OpenAsync(this, settings, new(from, gate), offset, cancel) is { } stripe
+        )
+            return stripe;
+
         using var request = RequestFor(HttpMethod.Get, from, "");
         if (offset > 0)
             request.Headers.Range = new RangeHeaderValue(offset, null);

@@ -68,7 +68,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     protected Task<Refusal?> CopyAsync(FoundFile found, FileHealth health, FsId target, FsId? replaces)
     {
         var content = found.Record.Content;
-        var order = OrderFor(target, OrderKind.Copy, found, SourcesOf(health, replaces)) with
+        var order = OrderFor(target, OrderKind.Copy, found, SourcesOf(health, replaces, Places.Of(target).Node)) with
         {
             Replaces = replaces,
             Condition = new PlaceCondition(
@@ -84,12 +84,15 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     /// named too: their sound blocks help, and their records say which stripes are not missing. So are bad replicas
     /// if none is good.
     /// </summary>
-    protected IEnumerable<FsId> SourcesOf(FileHealth health, FsId? leaves)
+    /// <param name="reader">The node that reads them. Its own stripes come first, then those with data.</param>
+    protected IEnumerable<FsId> SourcesOf(FileHealth health, FsId? leaves, string reader = "")
     {
         var sound = health
             .Good.Concat(health.Surplus)
-            .Select(place => place.Fs)
-            .OrderBy(fs => (fs == leaves, Lots.Mix(item.File.Value * 31 + fs.Value)));
+            .OrderBy(place => place.Fs == leaves)
+            .ThenBy(place => (health.Layout.IsCoded && place.Node != reader, place.Stripe >= health.Layout.Needed))
+            .ThenBy(place => Lots.Mix(item.File.Value * 31 + place.Fs.Value))
+            .Select(place => place.Fs);
         return health.Layout.IsCoded || health.Good.IsEmpty
             ? sound.Concat(health.Bad.Select(place => place.Fs).Where(fs => fs != leaves))
             : sound;

@@ -26,6 +26,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     private OpenId _judged;
     private OrderKind? _examination;
     private Refusal? _lastFailure;
+    private bool _hasRebuilt;
 
     /// <summary>How the copies are examined first; null: not at all. Stripes are always asked which they are.</summary>
     public OrderKind? Examines { get; init; }
@@ -109,10 +110,12 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         {
             case { } step when Facts.DeletionPause.StopsCleanup && DestroysBytes(step, health):
                 return Concluded(health, DeletionPause.Refusal);
+            case RepairStep.Copy when PlanRebuild(found, health) is { Count: > 0 } stripes:
+                return await RebuildAsync(found, health, stripes);
             case RepairStep.Copy copy:
                 return AfterWrite(copy.Target, await CopyAsync(found, health, copy.Target, copy.Replaces));
             case RepairStep.Repair { Fs: var fs }:
-                var order = OrderFor(fs, OrderKind.Repair, found, [fs, .. SourcesOf(health, fs)]);
+                var order = OrderFor(fs, OrderKind.Repair, found, [fs, .. SourcesOf(health, fs, Places.Of(fs).Node)]);
                 return AfterWrite(fs, await RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed));
             case RepairStep.Drop when Unexamined(health.Good, OrderKind.Verify) is { Count: > 0 } staying:
                 return await ExamineAsync(found, staying, OrderKind.Verify);
@@ -125,6 +128,49 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             default:
                 return Concluded(health, null);
         }
+    }
+
+    /// <summary>Stripes that are sent would lose their holes, and small ones would not share their syncs.</summary>
+    private List<(int Stripe, RepairStep.Copy Copy)> PlanRebuild(FoundFile found, FileHealth health) =>
+        _hasRebuilt
+        || Facts.Format < Levels.OfServerCopies
+        || found.Record.Content.Size <= SmallBytes
+        || _verdicts.Values.Any(verdict => verdict.Found.HoleBytes > 0)
+            ? []
+            : RepairPlan.Rebuilds(QuestionOf(found, health));
+
+    /// <summary>
+    /// The node with the most stripes computes the missing ones. What it fails to store is ordered from each target
+    /// afterwards, which finds out whose fault it was.
+    /// </summary>
+    /// <returns>Null: the job goes on.</returns>
+    private async Task<JobResult?> RebuildAsync(
+        FoundFile found,
+        FileHealth health,
+        List<(int Stripe, RepairStep.Copy Copy)> stripes
+    )
+    {
+        _hasRebuilt = true;
+        var content = found.Record.Content;
+        var node = SourcesOf(health, Leaves).CountBy(fs => Places.Of(fs).Node).MaxBy(one => one.Value).Key;
+        var sources = SourcesOf(health, Leaves, node).ToList();
+        var order = OrderFor(sources[0], OrderKind.Rebuild, found, sources);
+
+        var restore = SignedCapability.Peek(order.Capability)! with { Operation = CapabilityOperation.Restore };
+        var targets = new List<string>();
+        var locations = content.Locations;
+        foreach (var (index, (target, replaces)) in stripes)
+        {
+            var stripe = new RebuiltStripe(index, replaces, new PlaceCondition(locations, RepairYield));
+            var places = ViewRules.Places(Facts.View(), [target]);
+            targets.Add(Facts.Sign(restore with { Places = places, Rebuilt = stripe }));
+            locations = locations.RemoveAll(fs => fs == replaces).Add(target);
+            _verdicts.Remove(target);
+        }
+
+        var bytes = content.Size / (ulong)content.Layout.Needed * (ulong)stripes.Count;
+        var failure = await RunOrderAsync(order with { Target = string.Join('\n', targets) }, bytes);
+        return failure?.Why == Errno.Busy ? Ended(failure) : null;
     }
 
     /// <summary>A file that only lacks free space may be sparse, and fit without its holes.</summary>

@@ -48,7 +48,7 @@ internal sealed class RestoreWork(
         try
         {
             job.Cancel.ThrowIfCancellationRequested();
-            if (job.Target is not null)
+            if (job.Target is not null || job.Order?.Kind == OrderKind.Rebuild)
                 return new RestoreEnd(job, await RepairAndYieldAsync(job, null));
 
             if (job.Task == RestoreTask.Correct)
@@ -98,7 +98,7 @@ internal sealed class RestoreWork(
     private static RestoreTask TaskOf(ReplicaOrder order) =>
         order.Kind switch
         {
-            OrderKind.Copy => RestoreTask.Attach,
+            OrderKind.Copy or OrderKind.Rebuild => RestoreTask.Attach,
             OrderKind.Repair => RestoreTask.Heal,
             OrderKind.Convert => RestoreTask.Convert,
             OrderKind.Verify when order.Corrects != 0 => RestoreTask.Correct,
@@ -129,6 +129,9 @@ internal sealed class RestoreWork(
                 return RestoreOutcome.Seen;
             case RestoreTask.Convert:
                 await _converter.ConvertAsync(job, job.Target!);
+                return RestoreOutcome.Made;
+            case RestoreTask.Attach when job.Order?.Kind == OrderKind.Rebuild:
+                await StripeRebuild.SendAsync(gate, peers, transfers, job);
                 return RestoreOutcome.Made;
             case RestoreTask.Heal when fault is null:
                 return RestoreOutcome.Good;

@@ -154,7 +154,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     /// store it.
     /// </summary>
     /// <param name="fault">What <see cref="ExamineAsync"/> has found.</param>
-    public Task MakeAsync(RestoreJob job, ReplicaFault? fault) => AttachAsync(job, () =>
+    public Task MakeAsync(RestoreJob job, ReplicaFault? fault) => AttachAsync(gate, job, () =>
         {
             var capability = job.Grant.Capability;
             if (fault is not null && HasLeftover(capability))
@@ -165,7 +165,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         });
 
     /// <summary>The bytes are here already: the directory is told.</summary>
-    public Task AttachAsync(RestoreJob job) => AttachAsync(job, () =>
+    public Task AttachAsync(RestoreJob job) => AttachAsync(gate, job, () =>
         {
             using var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open);
             return Task.FromResult(stored.Record);
@@ -185,7 +185,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>The disk is touched only within the transfer, of which a file has one at a time.</summary>
-    private async Task AttachAsync(RestoreJob job, Func<Task<ReplicaRecord>> store)
+    public static async Task AttachAsync(IFilesystemGate gate, RestoreJob job, Func<Task<ReplicaRecord>> store)
     {
         var restore = job.Grant.Capability with { Operation = CapabilityOperation.Restore };
         var transfer = await gate.BeginAsync(restore, CancellationToken.None);
@@ -209,7 +209,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             new FilesystemProtocol.Finish(transfer, record)
             {
                 Replaces = job.Replaces,
-                Condition = job.Order?.Condition,
+                Condition = job.Order?.Condition ?? restore.Rebuilt?.Condition,
             }
         );
     }

@@ -50,6 +50,43 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         return await StoreAsync(job, set, index, isCopy);
     }
 
+    /// <summary>Gives the stripes part by part, by index. EIO after the last part: they are not the file's.</summary>
+    /// <param name="isCopy">The stripes exist. Only they are read, so the file's checksum is not compared.</param>
+    public static async IAsyncEnumerable<IReadOnlyList<Memory<byte>>> ComputeAsync(
+        RestoreJob job,
+        StripeSet set,
+        IEnumerable<int> indexes,
+        bool isCopy = false
+    )
+    {
+        var content = job.Grant.Capability.Content;
+        var geometry = StripeGeometry.Of(content.Layout, content.Size ?? 0);
+        int[] wanted = [.. Enumerable.Range(0, isCopy ? 0 : geometry.Data).Union(indexes)];
+        using var fileSum = ChecksumStream.Create(content.Checksum.Type);
+        for (var at = 0L; at < geometry.StripeLength; at += PartSize)
+        {
+            var length = (int)Math.Min(PartSize, geometry.StripeLength - at);
+            var stripes = await set.ReadAsync(at, length, wanted, job.Cancel);
+            foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
+                fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
+            yield return stripes;
+        }
+
+        if (!isCopy && fileSum.FinishValue() is var sum && sum != content.Checksum)
+            throw new EosException(
+                Errno.InputOutput,
+                $"the other stripes give a file with checksum {sum.Hex}, it has {content.Checksum.Hex}"
+            );
+    }
+
+    public static ReplicaRecord RecordOf(Capability file, int index, ulong length, Checksum sum, Instant modified) =>
+        new(file.File, file.Directory, file.Open, length, sum, file.Content.Layout, modified, file.Grant.Uid)
+        {
+            Generation = file.Generation,
+            Stripe = new StripeMark(index, StripeGeometry.Format),
+            OfFile = (file.Content.Size ?? 0, file.Content.Checksum),
+        };
+
     /// <summary>
     /// The order may be older than the stripe that lies here. Both stripes would have the same open, so nobody could
     /// tell later which of them the directory counts: it is asked before anything is written, and then accepts no
@@ -65,57 +102,18 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             throw new EosException(Errno.TryAgain, "it has another stripe, which the file may count by now");
     }
 
-    private async Task<ReplicaRecord> StoreAsync(RestoreJob job, StripeSet set, int index, bool isCopy)
+    private Task<ReplicaRecord> StoreAsync(RestoreJob job, StripeSet set, int index, bool isCopy)
     {
         var capability = job.Grant.Capability;
-        var content = capability.Content;
-        var geometry = StripeGeometry.Of(content.Layout, content.Size ?? 0);
-        using var fileSum = ChecksumStream.Create(content.Checksum.Type);
-        return await Copier.StoreAsync(
-            gate,
-            job,
-            ((ulong)geometry.StripeLength, StripeMark.Checksum),
-            PartsAsync(),
-            Finish
+        var length = StripeGeometry.Of(capability.Content.Layout, capability.Content.Size ?? 0).StripeLength;
+        return Copier.StoreAsync(gate, job, ((ulong)length, StripeMark.Checksum), PartsAsync(), (size, sum) =>
+            RecordOf(capability, index, size, sum, size == 0 ? Instant.Epoch : set.Modified)
         );
 
         async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()
         {
-            int[] wanted = isCopy ? [index] : [.. Enumerable.Range(0, geometry.Data).Append(index).Distinct()];
-            for (var at = 0L; at < geometry.StripeLength; at += PartSize)
-            {
-                var length = (int)Math.Min(PartSize, geometry.StripeLength - at);
-                var stripes = await set.ReadAsync(at, length, wanted, job.Cancel);
-                foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
-                    fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
+            await foreach (var stripes in ComputeAsync(job, set, [index], isCopy))
                 yield return (stripes[index], set.Holes);
-            }
-        }
-
-        ReplicaRecord Finish(ulong length, Checksum stripeSum)
-        {
-            if (!isCopy && fileSum.FinishValue() is var sum && sum != content.Checksum)
-                throw new EosException(
-                    Errno.InputOutput,
-                    $"the other stripes give a file with checksum {sum.Hex}, it has {content.Checksum.Hex}"
-                );
-
-            var modified = length == 0 ? Instant.Epoch : set.Modified;
-            return new ReplicaRecord(
-                capability.File,
-                capability.Directory,
-                capability.Open,
-                length,
-                stripeSum,
-                content.Layout,
-                modified,
-                capability.Grant.Uid
-            )
-            {
-                Generation = capability.Generation,
-                Stripe = new StripeMark(index, StripeGeometry.Format),
-                OfFile = (content.Size ?? 0, content.Checksum),
-            };
         }
     }
 

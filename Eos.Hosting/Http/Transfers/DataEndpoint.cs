@@ -79,6 +79,7 @@ internal sealed class DataEndpoint(
         var request = http.Request;
         var operation = request.Method switch
         {
+            "PUT" when request.Query.ContainsKey(PeerPort.RebuiltQuery) => CapabilityOperation.Restore,
             "PUT" or "PATCH" or "POST" => CapabilityOperation.Write,
             "GET" or "HEAD" => CapabilityOperation.Read,
             _ => throw new EosException(Errno.NotSupported, $"the data port does not know {request.Method}"),
@@ -87,6 +88,8 @@ internal sealed class DataEndpoint(
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);
         if (admitted.Value is not { } admission)
             return admitted.Refusal;
+        if (operation == CapabilityOperation.Restore)
+            return await UploadEndpoint.ReceiveStripeAsync(http, admission);
         if (BatchEndpoint.Serves(request))
         {
             await BatchEndpoint.RunAsync(http, server);

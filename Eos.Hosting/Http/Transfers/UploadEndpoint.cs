@@ -4,6 +4,7 @@ using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Eos.Host.Http;
 
@@ -60,6 +61,14 @@ internal sealed class UploadEndpoint(HandleServer handles)
         return broken is null && range.Last is { } last && last + 1 - at != received
             ? new TransferRefusal(Errno.Invalid, $"{last + 1 - at} bytes were announced, {received} came")
             : broken;
+    }
+
+    /// <summary>PUT of a stripe that another server has rebuilt. Null: the file counts it.</summary>
+    public static Task<TransferRefusal?> ReceiveStripeAsync(HttpContext http, Admission to)
+    {
+        http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
+        var modified = ModifiedOf(http.Request) ?? Instant.Epoch;
+        return TransferStep.Run(StripeRebuild.ReceiveAsync(to, http.Request.BodyReader, modified, http.RequestAborted));
     }
 
     /// <summary>POST of the head: what became of the upload.</summary>

@@ -29,6 +29,34 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await SaysAsync(Healthy, "health");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_source_rebuilds_all_missing_stripes_from_one_read_of_the_others(int missing)
+    {
+        const long stripe = 300_000;
+        var space = await NewSpaceAsync("raid6", 0, 0, 1, 1, 2, 2);
+        var file = await space.PutAsync("f", 4 * (int)stripe);
+        var targets = await space.AddAsync(0, [3, 3]);
+        var dead = file.Content.Locations.Take(missing).ToArray();
+        await SetAsync("service config repair status=", "off", "on");
+        foreach (var fs in dead)
+            await MustAsync($"fs config {fs} configstatus=off");
+        await SetAsync("service config repair grace=", "0", "900");
+        await MustAsync("service config repair status=on");
+
+        await Eventually.Is(
+            () => space.RecordAsync("f"),
+            now => !now.Content.Locations.Intersect(dead).Any(),
+            "it is rebuilt"
+        );
+
+        // The meters count what a filesystem gives to others, and the fourth stripe is the reader's own.
+        Assert.Equal(3 * stripe, file.Content.Locations.Sum(fs => Instance.MeterOf(fs).BytesRead));
+        Assert.Equal(missing * stripe, targets.Sum(fs => Instance.MeterOf(fs).BytesWritten));
+        await space.WholeAsync(dead);
+    }
+
     [Fact]
     public async Task A_disk_that_is_away_is_told_of_at_once_and_replaced_after_the_grace_time()
     {

@@ -30,6 +30,9 @@ internal sealed class ServiceAudit
     private readonly FileModel _model;
     private readonly Dictionary<OpId, SimJob> _commands = [];
     private readonly Dictionary<PlaceCondition, SimJob> _copies = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>These conditions travel in capabilities, so they are known by their values.</summary>
+    private readonly Dictionary<(FileId, FsId, PlaceCondition), SimJob> _rebuilds = [];
     private readonly List<Request> _requests = [];
 
     /// <summary>What each request has made of its file.</summary>
@@ -53,6 +56,11 @@ internal sealed class ServiceAudit
     {
         if (order.Condition is { } condition)
             _copies[condition] = job;
+        foreach (var text in order.Kind == OrderKind.Rebuild ? order.Target.Split('\n') : [])
+        {
+            var target = SignedCapability.Peek(text)!;
+            _rebuilds[(order.File, target.Places[0].Fs, target.Rebuilt!.Condition)] = job;
+        }
         foreach (var (name, file) in _model.Files.Where(file => file.Value.Id == order.File))
             file.IsVouchedFor = _model.HasSurplus(name) && (file.IsVouchedFor || order.Kind == OrderKind.Verify);
     }
@@ -78,7 +86,8 @@ internal sealed class ServiceAudit
     private SimJob? JobOf(IForDirectory message) =>
         message switch
         {
-            FstProtocol.AttachReplica { Condition: { } ofOrder } => _copies[ofOrder],
+            FstProtocol.AttachReplica { Condition: { } ofOrder } copy => _copies.GetValueOrDefault(ofOrder)
+                ?? _rebuilds[(copy.Replica.File, copy.Fs, ofOrder)],
             FstProtocol.CommitFile commit => _commands.GetValueOrDefault(commit.Open.Op),
             DirectoryProtocol.ICommand command => _commands.GetValueOrDefault(command.Call.Op),
             _ => null,

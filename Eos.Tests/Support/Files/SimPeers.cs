@@ -25,7 +25,19 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         CancellationToken cancel
     )
     {
-        var (link, admission) = await ConnectAsync(to, CapabilityOperation.Write);
+        var (link, admission) = await ConnectAsync(to, to.Capability.Operation);
+        if (to.Capability.Rebuilt is not null)
+        {
+            await SendAsync(
+                link,
+                write,
+                body => TransferStep.Run(StripeRebuild.ReceiveAsync(admission, body, modified, default)),
+                cancel
+            );
+            await link.CrossAsync();
+            return new PeerReplica(0, null);
+        }
+
         var server = link.Process.Server;
         ReplicaRecord stored;
         if (to.Capability.Updates is not null)

@@ -176,6 +176,8 @@ public class ServiceInstance : IAsyncLifetime
 
     internal PackedDisk DiskOf(FsId fs) => (PackedDisk)_filesystems[fs].Filesystem.Gate.Disk;
 
+    internal FilesystemMeter MeterOf(FsId fs) => _filesystems[fs].Filesystem.Gate.Meter;
+
     internal SmallVolume VolumeOf(FsId fs) => _filesystems[fs].Volume;
 
     internal int NodeOf(FsId fs) => _filesystems[fs].Node;

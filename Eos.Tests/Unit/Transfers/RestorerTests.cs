@@ -114,6 +114,31 @@ public sealed class RestorerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stripe_that_is_sent_overwrites_none_and_is_kept_only_with_its_checksum()
+    {
+        using var files = new StripedFiles("raid6");
+        var read = await files.StoreAsync(Bytes);
+        var gate = files.Gates[2];
+        var stripe = await File.ReadAllBytesAsync(((FolderDisk)gate.Disk).PathOf(read.File));
+        var sum = System.Text.Encoding.ASCII.GetBytes(gate.Disk.FindRecord(read.File)!.Checksum.Hex);
+        var restore = read with { Rebuilt = new RebuiltStripe(2, null, new PlaceCondition([], default)) };
+        Assert.Equal(Errno.Exists, await SendAsync([.. stripe, .. sum]));
+        gate.Disk.Delete([read.File]);
+
+        Assert.Equal(Errno.InputOutput, await SendAsync(stripe));
+        Assert.Equal(Errno.InputOutput, await SendAsync([(byte)~stripe[0], .. stripe[1..], .. sum]));
+        Assert.Null(await SendAsync([.. stripe, .. sum]));
+        Assert.Equal(2, gate.Disk.FindRecord(read.File)!.Stripe!.Value.Index);
+
+        async Task<Errno?> SendAsync(byte[] bytes)
+        {
+            var body = System.IO.Pipelines.PipeReader.Create(new MemoryStream(bytes));
+            var to = new Admission(new ChainGrant(restore, "", 0), gate);
+            return (await TransferStep.Run(StripeRebuild.ReceiveAsync(to, body, default, default)))?.Why;
+        }
+    }
+
+    [Fact]
     public async Task A_rebuilt_stripe_has_the_holes_of_the_file_and_no_others()
     {
         using var files = new StripedFiles("raid6");

@@ -1,0 +1,49 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>A stripe on another disk of this node, read as the data port would read it, without a connection.</summary>
+internal sealed class LocalStripe(FileReader file, FsId fs, long offset) : IPeerBytes
+{
+    private long _at = offset;
+
+    public Instant Modified => file.Record.Modified;
+
+    public int? Stripe => file.Record.Stripe?.Index;
+
+    public BlockHoles Holes => file.Record.Blocks?.Holes ?? BlockHoles.None;
+
+    /// <returns>Null: it has no block checksums, so only a download verifies it.</returns>
+    public static async Task<IPeerBytes?> OpenAsync(
+        IPeers peers,
+        TransferSettings settings,
+        Admission from,
+        long offset,
+        CancellationToken cancel
+    )
+    {
+        var opened = await TransferStep.Run(FileReader.OpenAsync(peers, settings, from, alone: true, cancel));
+        var file = ValueOf(opened, from.Gate.Id);
+        if (file.ChecksBlocks)
+            return new LocalStripe(file, from.Gate.Id, offset);
+
+        await file.DisposeAsync();
+        return null;
+    }
+
+    public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    {
+        await Task.Yield(); // The other sources are read meanwhile, and replace this one if its disk hangs.
+        var read = ValueOf(await file.ReadAsync(into, _at, cancel), fs);
+        _at += read;
+        return read;
+    }
+
+    public void Dispose() => _ = file.DisposeAsync().AsTask();
+
+    private static T ValueOf<T>(TransferOutcome<T> outcome, FsId fs) =>
+        outcome.Refusal is { } error
+            ? throw new PeerFault(fs, error.Why, $"filesystem {fs}: {error.Text}")
+            : outcome.Value!;
+}

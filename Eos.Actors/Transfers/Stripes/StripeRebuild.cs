@@ -1,0 +1,133 @@
+using System.IO.Pipelines;
+using System.Text;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Layouts;
+
+namespace Eos.Transfers;
+
+/// <summary>
+/// Rebuilds all missing stripes of a file in one pass over K others. A filesystem that has a stripe computes and sends
+/// them, and each target attaches its own.
+/// </summary>
+/// <remarks>
+/// A stripe is followed by its checksum, without which the target keeps nothing. The sender writes it when the file
+/// has proved to have its checksum, and to one target after the other: each attachment expects the one before it.
+/// </remarks>
+internal static class StripeRebuild
+{
+    /// <summary>Longer than any checksum in hexadecimal.</summary>
+    private const int MaxTrailer = 256;
+
+    /// <summary>The last target hears nothing while the others sync and attach their stripes.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(5);
+
+    public static async Task SendAsync(IFilesystemGate gate, IPeers peers, TransferSettings settings, RestoreJob job)
+    {
+        var content = job.Grant.Capability.Content;
+        var grants = job.Order!.Target.Split('\n').Select(ParseTarget).ToList();
+        var sources = job.Grant.Others.Prepend(job.Grant);
+        using var set = new StripeSet(peers, gate, sources, content.Layout, peers.Patience, (_, _) => { });
+        var targets = new List<(int Index, ChainLink Link, ChecksumStream Sum)>();
+        try
+        {
+            await foreach (var stripes in StripeMaker.ComputeAsync(job, set, grants.Select(IndexOf)))
+            {
+                // The links open after the first read, which tells the modification time.
+                foreach (var grant in grants.Skip(targets.Count))
+                {
+                    var link = await ChainLink.OpenToAsync(peers, grant, null, set.Modified, settings);
+                    targets.Add((IndexOf(grant), link, ChecksumStream.Create(StripeMark.Checksum)));
+                }
+
+                foreach (var (index, link, sum) in targets)
+                {
+                    sum.Append(stripes[index].Span);
+                    link.Write(stripes[index].Span);
+                    await link.FlushAsync(job.Cancel);
+                }
+            }
+
+            foreach (var (_, link, sum) in targets)
+            {
+                job.Cancel.ThrowIfCancellationRequested();
+                link.Write(Encoding.ASCII.GetBytes(sum.FinishValue().Hex));
+                await link.FinishAsync();
+            }
+        }
+        finally
+        {
+            foreach (var (_, link, sum) in targets)
+            {
+                sum.Dispose();
+                await link.DisposeAsync();
+            }
+        }
+    }
+
+    /// <summary>Returns when the stripe is on stable storage, and the directory counts it.</summary>
+    /// <exception cref="EosException">EEXIST: a stripe lies here, which only an order to copy may judge.</exception>
+    public static Task ReceiveAsync(Admission to, PipeReader body, Instant modified, CancellationToken cancel)
+    {
+        var (gate, content) = (to.Gate, to.Grant.Capability.Content);
+        var stripe = to.Grant.Capability.Rebuilt ?? throw new EosException(Errno.Invalid, "no stripe is named");
+
+        // The places of a restore are those that have the file already.
+        var capability = to.Grant.Capability with { Places = [] };
+        var job = new RestoreJob(RestoreTask.Attach, new(capability, "", -1), stripe.Replaces) { Cancel = cancel };
+        return Restorer.AttachAsync(gate, job, async () =>
+        {
+            if (gate.Disk.FindRecord(job.File) is not null || gate.Disk.IsUnsettled(job.File, capability.Open))
+                throw new EosException(Errno.Exists, $"it has a stripe of file {job.File}");
+
+            var record = await StoreAsync(gate, job, body, modified);
+            return record with { Size = content.Size ?? 0, Checksum = content.Checksum, Stripe = null };
+        });
+    }
+
+    private static Task<ReplicaRecord> StoreAsync(
+        IFilesystemGate gate,
+        RestoreJob job,
+        PipeReader body,
+        Instant modified
+    )
+    {
+        var capability = job.Grant.Capability;
+        var length = StripeGeometry.Of(capability.Content.Layout, capability.Content.Size ?? 0).StripeLength;
+        var trailer = "";
+        return Copier.StoreAsync(gate, job, ((ulong)length, StripeMark.Checksum), PartsAsync(), (size, sum) =>
+            size == (ulong)length && sum.Hex == trailer
+                ? StripeMaker.RecordOf(capability, capability.Rebuilt!.Index, size, sum, modified)
+                : throw new EosException(Errno.InputOutput, "the stripe has not arrived with its checksum")
+        );
+
+        async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()
+        {
+            using var source = new IdleTimeoutReader(body, IdleTimeout, job.Cancel);
+            for (var (left, isOver) = (length, false); !isOver && trailer.Length < MaxTrailer; )
+            {
+                var read = await source.ReadAsync();
+                try
+                {
+                    var part = read.Buffer.Slice(0, Math.Min(left, read.Buffer.Length));
+                    foreach (var piece in part)
+                        yield return (piece, BlockHoles.None);
+                    left -= part.Length;
+                    trailer += Encoding.ASCII.GetString(read.Buffer.Slice(part.End));
+                    isOver = read.IsCompleted || read.IsCanceled;
+                }
+                finally
+                {
+                    source.AdvanceTo(read.Buffer.End);
+                }
+            }
+        }
+    }
+
+    private static int IndexOf(ChainGrant target) => target.Capability.Rebuilt!.Index;
+
+    private static ChainGrant ParseTarget(string text) =>
+        SignedCapability.Peek(text) is { Rebuilt: not null, Places.Length: 1 } capability
+            ? new ChainGrant(capability, text, 0)
+            : throw new EosException(Errno.Invalid, "the order names no target");
+}
