@@ -6,7 +6,8 @@ using Eos.Gateway;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// How fast three nodes make the copies of a dead disk again, against `cp` with sync of the same bytes.
+/// How fast three nodes make the copies of a dead disk again, against `cp` with sync of the same bytes, and for
+/// stripes against MinIO.
 /// </summary>
 public sealed class HealBench : IBenchmark
 {
@@ -19,7 +20,8 @@ public sealed class HealBench : IBenchmark
     public string Name => "heal";
 
     public string Purpose =>
-        "repair of a dead disk, against cp with sync: [large files, default 24] [small files, 10000] [rounds, 5]";
+        "repair of a dead disk, against cp with sync and MinIO: [large files, default 24] [small files, 10000] "
+        + "[rounds, 5] [only this layout: replica or raid6]";
 
     public async Task Run(string[] args)
     {
@@ -49,16 +51,13 @@ public sealed class HealBench : IBenchmark
             [
                 new("replica", large, LargeFile),
                 new("raid6", large, LargeFile),
+                new("raid6", large, LargeFile, LostDisks: 2),
                 new("replica", small, SmallFile),
                 new("replica", large, LargeFile, HasUser: true),
             ];
-            foreach (var load in loads.Where(load => load.Count > 0))
-            {
-                var results = new List<Result>();
-                while (results.Count < rounds)
-                    results.Add(await MeasureAsync(nodes, client, folder, load));
-                Print(load, results);
-            }
+            var layout = args.ElementAtOrDefault(3);
+            foreach (var load in loads.Where(load => load.Count > 0 && load.Layout == (layout ?? load.Layout)))
+                await CompareAsync(nodes, client, folder, load, rounds);
         }
         finally
         {
@@ -66,14 +65,37 @@ public sealed class HealBench : IBenchmark
         }
     }
 
+    private static async Task CompareAsync(HostNodes nodes, EosClient client, string folder, Load load, int rounds)
+    {
+        await using var minio = load.Layout == "raid6" ? MinioHealing.Start($"{folder}/minio{load.LostDisks}") : null;
+        var bytes = new byte[load.Size];
+        new Random(1).NextBytes(bytes);
+        var results = new List<Result>();
+        while (results.Count < rounds)
+        {
+            var result = await MeasureAsync(nodes, client, folder, load, bytes);
+            var theirs = minio is null ? 0 : await minio.MeasureAsync(load.Count, bytes, load.LostDisks);
+            results.Add(result with { MinioSeconds = theirs });
+        }
+
+        Print(load, results);
+    }
+
     private static void Print(Load load, List<Result> results)
     {
         var comparison =
             load.Size == SmallFile ? "" : $", {Median(r => r.CopySeconds / r.Seconds):0.00} x cp with sync";
         Console.WriteLine(
-            $"{load.Layout}, {load.Count} files of {load.Size >> 10} KiB: {Median(r => load.Count / r.Seconds):0} files/s, "
+            $"{load.Layout}, {load.Count} files of {load.Size >> 10} KiB"
+                + (load.LostDisks > 1 ? $", {load.LostDisks} disks lost: " : ": ")
+                + $"{Median(r => load.Count / r.Seconds):0} files/s, "
                 + $"{Median(r => r.Bytes / r.Seconds / 1e6):0} MB/s{comparison}, {Median(r => r.Spent / r.Seconds):0.0} cores"
         );
+        if (results[0].MinioSeconds > 0)
+            Console.WriteLine(
+                $"  MinIO heals the same 4+2 data at {Median(r => r.Bytes / r.MinioSeconds / 1e6):0} MB/s: "
+                    + $"ratio {Median(r => r.MinioSeconds) / Median(r => r.Seconds):0.00}"
+            );
         if (load.HasUser)
             Console.WriteLine(
                 $"  that was beside a user, whose p99 of an upload and a download went from {Median(r => r.CalmP99):0} "
@@ -84,19 +106,24 @@ public sealed class HealBench : IBenchmark
     }
 
     /// <summary>
-    /// Each file has one copy on filesystem 1, because the other two of its node take nothing meanwhile.
+    /// Each file has a copy on each disk that is lost, because only some of the disks take files meanwhile.
     /// </summary>
-    private static async Task<Result> MeasureAsync(HostNodes nodes, EosClient client, string folder, Load load)
+    private static async Task<Result> MeasureAsync(
+        HostNodes nodes,
+        EosClient client,
+        string folder,
+        Load load,
+        byte[] bytes
+    )
     {
-        var (layout, count, size, hasUser) = load;
+        var (layout, count, size, hasUser, lostDisks) = load;
+        uint[] lost = [.. Enumerable.Range(1, lostDisks).Select(fs => (uint)fs)];
         var directory = $"/eos/dev/{Guid.NewGuid():n}";
         var isReplica = layout == "replica";
-        uint[] closed = isReplica ? [101, 201, 3, 103, 203] : [101, 201, 3];
+        uint[] closed = isReplica ? [101, 201, 3, 103, 203] : [201, 202, 203];
         await ConfigureAsync(client, closed, "ro");
         await client.MakeDirectoryAsync(directory);
         await client.SetAttributesAsync(directory, [new("sys.forced.layout", layout)]);
-        var bytes = new byte[size];
-        new Random(1).NextBytes(bytes);
         await Parallel.ForAsync(
             0,
             count,
@@ -110,11 +137,11 @@ public sealed class HealBench : IBenchmark
             await UserP99Async(client, Task.Delay(Rest)); // warms the nodes up
         var calm = hasUser ? await UserP99Async(client, Task.Delay(TimeSpan.FromSeconds(10))) : 0;
         var before = await DoneAsync(client);
-        await ConfigureAsync(client, [1], "off");
+        await ConfigureAsync(client, lost, "off");
         var spent = Spent();
         var clock = Stopwatch.StartNew();
         await client.AdministerAsync("service", "config", ["repair", "grace=0"]);
-        var share = isReplica ? (ulong)size : (ulong)size / 4;
+        var share = isReplica ? (ulong)size : (ulong)(size / 4 * lostDisks);
         var healed = AwaitBytesAsync(client, before + (share * (ulong)count));
         var busy = hasUser ? await UserP99Async(client, healed) : 0;
         await healed;
@@ -124,7 +151,7 @@ public sealed class HealBench : IBenchmark
         var made = await DoneAsync(client) - before;
         var copySeconds = size == SmallFile ? 0 : await CopySecondsAsync(folder, made, bytes);
         await client.AdministerAsync("service", "config", ["repair", "grace=900"]);
-        await ConfigureAsync(client, [1], "rw");
+        await ConfigureAsync(client, lost, "rw");
         await Parallel.ForAsync(0, count, async (i, cancel) =>
             await client.RemoveAsync($"{directory}/f{i}", cancel: cancel)
         );
@@ -196,7 +223,7 @@ public sealed class HealBench : IBenchmark
         return seconds;
     }
 
-    private sealed record Load(string Layout, int Count, int Size, bool HasUser = false);
+    private sealed record Load(string Layout, int Count, int Size, bool HasUser = false, int LostDisks = 1);
 
     /// <param name="Spent">Seconds of processor time, of all nodes.</param>
     private sealed record Result(
@@ -205,6 +232,7 @@ public sealed class HealBench : IBenchmark
         double Spent,
         double CopySeconds,
         double CalmP99,
-        double BusyP99
+        double BusyP99,
+        double MinioSeconds = 0
     );
 }

@@ -6,12 +6,16 @@ namespace Eos.Benchmarks;
 /// <summary>One node beside MinIO, which take turns in each round; medians of five.</summary>
 public sealed class S3Bench : IBenchmark
 {
-    private const int Clients = 16;
+    private const int Clients = 16,
+        Folders = 3000;
+
+    /// <summary>How often a short request is repeated in a round.</summary>
+    private const int Repeats = 10;
 
     public string Name => "s3";
 
     public string Purpose =>
-        "large objects and listings by S3, beside MinIO: [MiB, default 512] [keys, default 100000]";
+        "large objects, copies and listings by S3, beside MinIO: [MiB, default 512] [keys, default 100000]";
 
     public async Task Run(string[] args)
     {
@@ -40,17 +44,45 @@ public sealed class S3Bench : IBenchmark
         await LineAsync(servers, $"GET of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.GetAsync("/bench/large", large.Length)
         );
+        await LineAsync(servers, $"copy of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
+            s3.CopyAsync("/bench/large", "/bench/copy")
+        );
+        await LineAsync(servers, $"new metadata for {mebibytes} MiB, a second", Repeats, s3 =>
+            RepeatAsync(() => s3.CopyAsync("/bench/large", "/bench/large"))
+        );
+
+        await FillAsync(servers, "folders", Folders, i => $"{i:d4}/key");
+        await FillAsync(servers, "listed", keys, i => $"{i / 1000:d3}/{i:d8}");
+        await LineAsync(servers, $"listing of {keys} keys, a second", keys, s3 =>
+            ListAsync(s3, "listed", keys, hasDelimiter: false)
+        );
+        await LineAsync(servers, $"listing of {Folders} folders, a second", Folders * Repeats, s3 =>
+            RepeatAsync(() => ListAsync(s3, "folders", Folders, hasDelimiter: false))
+        );
+        await LineAsync(servers, "the same with a delimiter", Folders * Repeats, s3 =>
+            RepeatAsync(() => ListAsync(s3, "folders", Folders, hasDelimiter: true))
+        );
+    }
+
+    private static async Task FillAsync(ObjectServer[] servers, string bucket, int keys, Func<int, string> keyOf)
+    {
         foreach (var s3 in servers.Select(server => server.Client))
         {
-            await s3.PutAsync("/listed", []);
-            await EachAsync(keys, i => s3.PutAsync($"/listed/{i / 1000:d3}/{i:d8}", []));
+            await s3.PutAsync($"/{bucket}", []);
+            await EachAsync(keys, i => s3.PutAsync($"/{bucket}/{keyOf(i)}", []));
         }
+    }
 
-        await LineAsync(servers, $"listing of {keys} keys, a second", keys, async s3 =>
-        {
-            if (await s3.ListAsync("listed") is var listed && listed != keys)
-                throw new InvalidOperationException($"{listed} keys were listed");
-        });
+    private static async Task ListAsync(S3Client s3, string bucket, int rows, bool hasDelimiter)
+    {
+        if (await s3.ListAsync(bucket, hasDelimiter) is var listed && listed != rows)
+            throw new InvalidOperationException($"{listed} of {rows} rows were listed");
+    }
+
+    private static async Task RepeatAsync(Func<Task> request)
+    {
+        for (var i = 0; i < Repeats; i++)
+            await request();
     }
 
     private static Task EachAsync(int count, Func<int, Task> request) =>

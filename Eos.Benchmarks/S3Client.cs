@@ -20,15 +20,24 @@ internal sealed class S3Client(int port) : IDisposable
     public int Port => port;
 
     /// <summary>The headers that sign a request.</summary>
-    public static (string Name, string Value)[] HeadersOf(int port, string method, string path, string query)
+    /// <param name="more">Further headers, with names in lower case.</param>
+    public static (string Name, string Value)[] HeadersOf(
+        int port,
+        string method,
+        string path,
+        string query,
+        params (string Name, string Value)[] more
+    )
     {
-        const string covered = "host;x-amz-content-sha256;x-amz-date",
-            unsigned = "UNSIGNED-PAYLOAD";
+        const string unsigned = "UNSIGNED-PAYLOAD";
         var time = SystemClock
             .Instance.Now.ToDateTimeOffset()
             .ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         var scope = $"{time[..8]}/us-east-1/s3/aws4_request";
-        var headers = $"host:127.0.0.1:{port}\nx-amz-content-sha256:{unsigned}\nx-amz-date:{time}\n";
+        (string Name, string Value)[] signed = [("x-amz-content-sha256", unsigned), ("x-amz-date", time), .. more];
+        Array.Sort(signed, (one, other) => string.CompareOrdinal(one.Name, other.Name));
+        var covered = $"host;{string.Join(';', signed.Select(one => one.Name))}";
+        var headers = $"host:127.0.0.1:{port}\n{string.Concat(signed.Select(one => $"{one.Name}:{one.Value}\n"))}";
         var canonical = $"{method}\n{path}\n{query}\n{headers}\n{covered}\n{unsigned}";
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonical)));
         var key = KeysOfDays.GetOrAdd(scope, day =>
@@ -37,8 +46,7 @@ internal sealed class S3Client(int port) : IDisposable
         var signature = Convert.ToHexStringLower(Mac(key, $"AWS4-HMAC-SHA256\n{time}\n{scope}\n{hash}"));
         return
         [
-            ("x-amz-date", time),
-            ("x-amz-content-sha256", unsigned),
+            .. signed,
             (
                 "Authorization",
                 $"AWS4-HMAC-SHA256 Credential={KeyId}/{scope}, SignedHeaders={covered}, Signature={signature}"
@@ -54,7 +62,8 @@ internal sealed class S3Client(int port) : IDisposable
         HttpMethod method,
         string path,
         string query = "",
-        HttpContent? body = null
+        HttpContent? body = null,
+        (string Name, string Value)[]? headers = null
     )
     {
         using var request = new HttpRequestMessage(
@@ -64,7 +73,7 @@ internal sealed class S3Client(int port) : IDisposable
         {
             Content = body,
         };
-        foreach (var (name, value) in HeadersOf(port, method.Method, path, query))
+        foreach (var (name, value) in HeadersOf(port, method.Method, path, query, headers ?? []))
             request.Headers.TryAddWithoutValidation(name, value);
         return (await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
     }
@@ -81,8 +90,26 @@ internal sealed class S3Client(int port) : IDisposable
             throw new InvalidOperationException($"{path} has {answer.Content.Headers.ContentLength} bytes");
     }
 
-    /// <returns>The number of keys.</returns>
-    public async Task<int> ListAsync(string bucket)
+    /// <summary>The copy gets new metadata, so it may be onto its source.</summary>
+    public async Task CopyAsync(string source, string path)
+    {
+        using var answer = await SendAsync(
+            HttpMethod.Put,
+            path,
+            headers:
+            [
+                ("x-amz-copy-source", source),
+                ("x-amz-metadata-directive", "REPLACE"),
+                ("x-amz-meta-id", $"{Guid.NewGuid()}"),
+            ]
+        );
+        var text = await answer.Content.ReadAsStringAsync();
+        if (!text.Contains("<CopyObjectResult", StringComparison.Ordinal))
+            throw new InvalidOperationException(text);
+    }
+
+    /// <returns>The number of keys and common prefixes.</returns>
+    public async Task<int> ListAsync(string bucket, bool hasDelimiter = false)
     {
         var count = 0;
         for (string? token = ""; token is not null; )
@@ -90,10 +117,11 @@ internal sealed class S3Client(int port) : IDisposable
             using var answer = await SendAsync(
                 HttpMethod.Get,
                 $"/{bucket}",
-                $"{(token.Length > 0 ? $"continuation-token={Uri.EscapeDataString(token)}&" : "")}list-type=2"
+                $"{(token.Length > 0 ? $"continuation-token={Uri.EscapeDataString(token)}&" : "")}"
+                    + $"{(hasDelimiter ? "delimiter=%2F&" : "")}list-type=2"
             );
             var page = await answer.Content.ReadAsStringAsync();
-            count += page.AsSpan().Count("<Key>");
+            count += page.AsSpan().Count("<Key>") + page.AsSpan().Count("<CommonPrefixes>");
             token = page.Split("NextContinuationToken>") is [_, var next, _] ? next[..^2] : null;
         }
 

@@ -1,0 +1,119 @@
+using System.Diagnostics;
+
+namespace Eos.Benchmarks;
+
+/// <summary>Three nodes of MinIO with two drives each, which store objects as 4+2 and heal them.</summary>
+internal sealed class MinioHealing : IAsyncDisposable
+{
+    private const int Nodes = 3;
+
+    private readonly string _folder;
+    private readonly List<ServerProcess> _nodes;
+    private readonly S3Client _client;
+
+    private MinioHealing(string folder)
+    {
+        _folder = folder;
+        var ports = ServerProcess.FreePorts(Nodes);
+        _client = new S3Client(ports[0]);
+        string[] command =
+        [
+            "MINIO_UPDATE=off",
+            "MINIO_CALLHOME_ENABLE=off",
+            "MINIO_BROWSER=off",
+            "MINIO_CI_CD=on", // The drives may be on the root disk.
+            "MINIO_STORAGE_CLASS_STANDARD=EC:2",
+            $"MINIO_ROOT_USER={S3Client.KeyId}",
+            $"MINIO_ROOT_PASSWORD={S3Client.Secret}",
+            $"HOME={folder}",
+            "minio",
+            "server",
+        ];
+        var drives = Enumerable.Range(0, 2 * Nodes).Select(i => $"http://127.0.0.1:{ports[i % Nodes]}{DriveOf(i)}");
+        _nodes =
+        [
+            .. ports.Select(port =>
+                ServerProcess.Start(
+                    "env",
+                    folder,
+                    $"{port}.log",
+                    [.. command, "--address", $"127.0.0.1:{port}", .. drives]
+                )
+            ),
+        ];
+    }
+
+    /// <summary>Null, with a line on standard error, where it is not installed.</summary>
+    public static MinioHealing? Start(string folder)
+    {
+        if (ServerProcess.Exists("minio"))
+            return new MinioHealing(folder);
+        Console.Error.WriteLine("MinIO is left out: needs minio (conda-forge package minio-server)");
+        return null;
+    }
+
+    /// <summary>Removes the objects from some drives, and has them healed. The first call stores them.</summary>
+    /// <returns>Seconds until all are back.</returns>
+    public async Task<double> MeasureAsync(int count, byte[] bytes, int lostDrives)
+    {
+        if (!Directory.Exists($"{DriveOf(0)}/heal"))
+            await FillAsync(count, bytes);
+
+        var lost = Enumerable
+            .Range(0, lostDrives * count)
+            .Select(i => $"{DriveOf(i / count)}/heal/f{i % count}")
+            .ToList();
+        lost.ForEach(shard => Directory.Delete(shard, recursive: true));
+
+        using var options = new StringContent("""{"recursive":true,"scanMode":1}""");
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(30));
+        using var started = await _client.SendAsync(
+            HttpMethod.Post,
+            "/minio/admin/v3/heal/heal",
+            "forceStart=true",
+            options
+        );
+        var clock = Stopwatch.StartNew();
+        while (!lost.TrueForAll(shard => File.Exists($"{shard}/xl.meta")))
+            await pace.WaitForNextTickAsync(limit.Token);
+        return clock.Elapsed.TotalSeconds;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _client.Dispose();
+        foreach (var node in _nodes)
+            await node.DisposeAsync();
+    }
+
+    private string DriveOf(int index) => Path.Combine(_folder, $"drive{index}");
+
+    private async Task FillAsync(int count, byte[] bytes)
+    {
+        await ServerProcess.UntilAsync(() => TryPutAsync("/heal"), "MinIO");
+
+        // An object that is stored while a drive is missing gets more parity.
+        await ServerProcess.UntilAsync(
+            async () =>
+                await TryPutAsync("/heal/first")
+                && Enumerable.Range(0, 2 * Nodes).All(i => Directory.Exists($"{DriveOf(i)}/heal/first")),
+            "all drives of MinIO"
+        );
+        for (var i = 0; i < count; i++)
+            await _client.PutAsync($"/heal/f{i}", bytes);
+    }
+
+    private async Task<bool> TryPutAsync(string path)
+    {
+        try
+        {
+            await _client.PutAsync(path, []);
+            return true;
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    }
+}
