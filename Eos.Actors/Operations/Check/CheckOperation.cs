@@ -50,7 +50,8 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
 
         await visitor.CompareAsync(mostOpen: 0);
         await rows.CompareEntriesAsync();
-        await CompareRowsAsync(report, rows, from as InRows ?? new InRows(from.Range, IndexCheck.Indexes[0], []));
+        if (!from.Range.IsSample)
+            await CompareRowsAsync(report, rows, from as InRows ?? new InRows(from.Range, IndexCheck.Indexes[0], []));
         await report.SendAsync();
         return report.Done;
     }

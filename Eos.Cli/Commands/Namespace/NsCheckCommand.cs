@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Globalization;
 using Eos.Cli.Render;
 using Eos.Gateway;
 using Eos.Kernel;
+using Eos.Operations;
 
 namespace Eos.Cli.Commands;
 
@@ -27,6 +29,11 @@ internal static class NsCheckCommand
                 "Check only the directories in this slot range, within 0-4095. Different ranges can run in parallel.",
             HelpName = "first-last",
         };
+        var sample = new Option<string>("--sample")
+        {
+            Description = "Check a random sample of the directories, without reading the indexes in full.",
+            HelpName = "percent",
+        };
         var storeEvery = new Option<uint?>("--store-every")
         {
             Description = "The interval at which progress is saved (default: 10).",
@@ -40,6 +47,7 @@ internal static class NsCheckCommand
             after,
             restart,
             slots,
+            sample,
             storeEvery,
         };
         var printing = Printing.OptionsOf(command);
@@ -48,6 +56,13 @@ internal static class NsCheckCommand
             {
                 var form = printing.Form(parsed, session);
                 var named = parsed.GetValue(after) ?? "";
+                if (parsed.GetValue(sample) is { } percent)
+                {
+                    if (named.Length > 0 || parsed.GetValue(slots) is not null)
+                        throw new EosException(Errno.Invalid, "--sample cannot be combined with --slots or --after");
+                    named = ChooseSample(session, percent);
+                }
+
                 var range = parsed.GetValue(slots) ?? SlotsOf(named);
                 var first = range.Length == 0 ? "" : $"{range}@";
                 if (named.Length > 0 && range != SlotsOf(named))
@@ -81,6 +96,23 @@ internal static class NsCheckCommand
             }
         );
         return command;
+    }
+
+    /// <summary>Returns the position at which the check of a random sample begins.</summary>
+    private static string ChooseSample(Session session, string text)
+    {
+        var isNumber = double.TryParse(
+            text.TrimEnd('%'),
+            NumberStyles.Float,
+            CultureInfo.InvariantCulture,
+            out var percent
+        );
+        if (!isNumber || percent is not (> 0 and <= 100))
+            throw new EosException(Errno.Invalid, "--sample is a percentage above 0 and up to 100");
+
+        var range = SlotRange.Sample(percent, (uint)Guid.NewGuid().GetHashCode());
+        session.Terminal.Error.WriteLine($"info: the sample is slots {range.First}-{range.Last} of {SlotRange.All}");
+        return $"{range}@";
     }
 
     /// <summary>Empty: the position is one of a whole check.</summary>

@@ -123,6 +123,26 @@ public sealed class InterruptedCheckTests : IGatewayLink
         Assert.Contains("not one of these slots", (await CheckAsync(null, "--slots", "1-2", "--after", "/eos")).Error);
     }
 
+    [Fact]
+    public async Task A_sample_names_its_slots_and_is_resumed_as_a_sample()
+    {
+        Assert.Equal((await CheckAsync()).Output, (await CheckAsync(null, "--sample", "100%")).Output);
+        Assert.Contains("the sample is slots", (await CheckAsync(null, "--sample", "0.5")).Error);
+        Assert.Contains("--after '0-4095-sample@slot:", (await CheckAsync(HasFiles, "--sample", "100")).Error);
+
+        await CheckAsync(null, "--after", "0-40-sample@slot:7");
+        Assert.Equal("0-40-sample@slot:7", _begunAfter[^1]);
+    }
+
+    [Theory]
+    [InlineData("0", "is a percentage")]
+    [InlineData("101", "is a percentage")]
+    [InlineData("NaN", "is a percentage")]
+    [InlineData("1 --slots 1-2", "cannot be combined")]
+    [InlineData("1 --after slot:7", "cannot be combined")]
+    public async Task An_invalid_sample_is_rejected(string arguments, string error) =>
+        Assert.Contains(error, (await CheckAsync(null, ["--sample", .. arguments.Split(' ')])).Error);
+
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
         await Task.CompletedTask;

@@ -344,6 +344,27 @@ public abstract class CheckTests
         }
 
         [Fact]
+        public void A_sample_checks_the_entries_of_its_slots_and_scans_no_index()
+        {
+            A_row_without_an_entry_and_an_entry_without_a_row_are_named();
+            var slot = SlotRange.SlotOf(IdOf("/eos/dev/d"));
+            _eos.Parts.Clear();
+
+            var done = _eos.Do(h => new CheckNamespace(h) { After = $"{slot}-{slot}-sample@" });
+
+            Assert.Equal(1ul, Assert.IsType<TreeDone>(done).Files);
+            Assert.EndsWith("has no row in the index", Assert.Single(_eos.Parts.SelectMany(part => part.Faults)).Text);
+        }
+
+        [Theory]
+        [InlineData(1, 0, "0-40-sample")]
+        [InlineData(1, 4095, "4055-4095-sample")]
+        [InlineData(0.001, 4103, "7-7-sample")]
+        [InlineData(100, 77, "0-4095-sample")]
+        public void A_sample_has_at_least_its_share_of_the_slots(double percent, uint random, string range) =>
+            Assert.Equal(range, SlotRange.Sample(percent, random).ToString());
+
+        [Fact]
         public void It_wakes_nobody_and_goes_on_within_a_large_directory_that_is_asked_once_for_many_children()
         {
             for (var i = 0; i < 600; i++)
