@@ -13,6 +13,7 @@ internal sealed class StateBuilder : IDisposable
     private readonly FileStream _source;
     private readonly IEnumerator<long> _steps;
     private SqliteFile? _db;
+    private StateLoader? _loader;
     private long _needed;
 
     public StateBuilder(string source, string target, string cluster, LogPosition position, StateSettings settings)
@@ -21,7 +22,7 @@ internal sealed class StateBuilder : IDisposable
         _target = target;
         _source = new FileStream(source, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, Buffer);
         _steps = StateImage
-            .Read(_source, cluster, Begin, (key, value) => StateTables.PutInOwnTable(_db!, key, value))
+            .Read(_source, cluster, Begin, (key, value) => _loader!.Add(new KvRow(key, value)))
             .GetEnumerator();
 
         void Begin(StateMark mark)
@@ -30,6 +31,7 @@ internal sealed class StateBuilder : IDisposable
                 throw new InvalidDataException($"it is of {mark.Position} instead of {position}");
             _db = StateDatabase.OpenBuilder(target, cluster, mark, settings);
             _db.Run("BEGIN");
+            _loader = new StateLoader(_db);
         }
     }
 
@@ -51,6 +53,7 @@ internal sealed class StateBuilder : IDisposable
         ReadUpTo(long.MaxValue);
         if (_source.Position != _source.Length)
             throw new InvalidDataException("it is longer than it says");
+        _loader!.Flush();
         _db!.Run("COMMIT");
         _db.Dispose();
         _db = null;

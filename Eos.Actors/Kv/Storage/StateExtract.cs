@@ -30,9 +30,11 @@ internal static class StateExtract
         using (var copy = StateDatabase.OpenBuilder(target, cluster, mark, settings))
         {
             copy.Run("BEGIN");
+            var loader = new StateLoader(copy);
             var digest = mark.Machine.Digest;
             foreach (var row in StateCare.All(source, isClosing))
-                digest = Copy(row, copy, filter, digest);
+                digest = Copy(row, loader, filter, digest);
+            loader.Flush();
             mark = mark with { Machine = mark.Machine with { Digest = digest } };
             mark.Save(copy);
             copy.Run("COMMIT");
@@ -44,12 +46,12 @@ internal static class StateExtract
         return mark;
     }
 
-    private static KvDigest Copy(KvRow row, SqliteFile copy, ConfigurationFilter filter, KvDigest digest)
+    private static KvDigest Copy(KvRow row, StateLoader copy, ConfigurationFilter filter, KvDigest digest)
     {
         var key = row.Key.Span;
         if (!key.StartsWith(ConfigurationPrefix))
         {
-            StateTables.PutInOwnTable(copy, key, row.Value.Span);
+            copy.Add(row);
             return digest;
         }
 
@@ -57,7 +59,7 @@ internal static class StateExtract
         if (filter(SystemKeys.Text(key[ConfigurationPrefix.Length..]), SystemKeys.Text(row.Value.Span)) is not { } text)
             return digest;
         var value = SystemKeys.Bytes(text);
-        StateTables.PutInOwnTable(copy, key, value);
+        copy.Add(row with { Value = value });
         return digest.With(key, value);
     }
 }

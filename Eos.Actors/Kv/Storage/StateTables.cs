@@ -64,6 +64,10 @@ internal static class StateTables
     public static void PutInOwnTable(SqliteFile db, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         db.Query((IsSmall(key, value) ? Small : LargeFor(key)).Put).Bind(1, key).Bind(2, value).Run();
 
+    /// <summary>A statement for so many small records. It never aborts, so it needs no statement journal.</summary>
+    public static string InsertSmall(int count) =>
+        $"INSERT OR IGNORE INTO {Small.Name} (k, v) VALUES {string.Join(", ", Enumerable.Repeat("(?, ?)", count))}";
+
     public static void Put(SqliteFile db, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Delete(db, IsSmall(key, value) ? LargeFor(key) : Small, key);
