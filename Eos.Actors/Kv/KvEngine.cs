@@ -40,6 +40,7 @@ public sealed partial class KvEngine : IStateMachine
     private readonly StateErrands _errands;
     private readonly StateExport _export;
     private readonly StateImport _import;
+    private readonly SnapshotErrors _snapshotErrors;
     private readonly StateScrub _scrub;
     private readonly DigestRing _digests;
     private readonly Thread _thread;
@@ -69,11 +70,13 @@ public sealed partial class KvEngine : IStateMachine
         _errands = new StateErrands(ErrandFailed);
         _export = new StateExport(_file, origin.Cluster, settings, _errands, owner.Kept);
         _import = new StateImport(_file, origin.Cluster, settings);
+        _snapshotErrors = new SnapshotErrors(_file, owner, settings.SnapshotHold);
         try
         {
             (_state, _machine, _applied) = OpenState();
             _export.Clean();
             _import.Clean(_applied);
+            StateCompaction.Clean(_file);
         }
         catch
         {
@@ -200,6 +203,8 @@ public sealed partial class KvEngine : IStateMachine
     {
         foreach (var order in TakeRound())
             order();
+        if (_state.IsClosed)
+            return; // an order has given up reopening it
         foreach (var batch in _round)
             Apply(batch);
         if (_round.Count > 0)

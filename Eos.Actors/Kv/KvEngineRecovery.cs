@@ -12,12 +12,13 @@ public sealed partial class KvEngine
 {
     private static readonly TimeSpan FlushPause = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>Reopens the file, and applies from the log what it lacks.</summary>
     private void ApplyAgain()
     {
         var reached = _applied;
         var awaited = _state.TakeAwaited();
         _answers.GiveDue(all: true); // they rest on the log
-        while (_state.IsLost)
+        do
         {
             var firm = _state.Firm;
             _state.Dispose();
@@ -30,7 +31,7 @@ public sealed partial class KvEngine
                 );
             if (!AppliedAgain(reached))
                 return;
-        }
+        } while (_state.IsLost);
         foreach (var done in awaited)
             _state.WhenWritten(done);
         _owner.Disk(null);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Raft.RaftProtocol;
@@ -13,17 +12,17 @@ public sealed partial class KvEngine
 {
     private const string Rebuilding = "this member is rebuilding its state";
 
-    private long? _refusedAt; // the errands' own
-
     private bool IsRebuilding => _applied < _rebuildsUntil;
 
     void IStateMachine.BeginRebuild(LogIndex until) => Order(() => _rebuildsUntil = until);
 
     public void Export(SnapshotInfo snapshot, ulong offset, int maxBytes, Action<SnapshotPiece> found) =>
-        _errands.Run(() => Snapshot(() => _export.Read(snapshot, offset, maxBytes, _state.Writer, found)));
+        _export.Enqueue(() =>
+            _snapshotErrors.Guard(() => _export.Read(snapshot, offset, maxBytes, _state.Writer, found))
+        );
 
     public void Import(SnapshotChunk piece, Action<ulong, bool> kept) =>
-        _errands.Run(() => Snapshot(() => Keep(piece, kept)));
+        _errands.Run(() => _snapshotErrors.Guard(() => Keep(piece, kept)));
 
     /// <summary>
     /// Computes the digest from all rows of the file and compares it with the one that is kept up to date. Cost: reads
@@ -48,7 +47,11 @@ public sealed partial class KvEngine
     /// <param name="done">Up to where the copy goes, or what was wrong.</param>
     public void Checkpoint(string folder, Action<SnapshotInfo?, string?> done) =>
         AfterWriting(
-            () => done(LongReading(() => StateCare.Copy(_file, folder, _settings)).Info(), null),
+            () =>
+                done(
+                    LongReading(() => StateCare.Copy(_file, folder, _settings, () => _errands.IsClosing)).Info(),
+                    null
+                ),
             e => done(null, e.Message)
         );
 
@@ -61,12 +64,10 @@ public sealed partial class KvEngine
             StateExtract.Write(_file, folder, _origin.Cluster, filter, _settings, () => _errands.IsClosing);
     }
 
-    /// <summary>
-    /// Writes the file again without gaps. Takes twice its space on its disk meanwhile; what is applied waits in
-    /// memory.
-    /// </summary>
+    /// <summary>Replaces the file with a copy without gaps. Entries are applied and written meanwhile.</summary>
     /// <param name="done">Null, or what was wrong.</param>
-    public void Compact(Action<string?> done) => Order(() => _state.WhenWritten(() => _state.Writer.Compact(done)));
+    public void Compact(Action<string?> done) =>
+        AfterWriting(() => PrepareCompaction(done), e => done(StateCompaction.Describe(_file, e)));
 
     public void Describe(Action<StateFigures> found) => Order(() => found(_state.Figures()));
 
@@ -100,40 +101,25 @@ public sealed partial class KvEngine
         _errands.Run(() =>
         {
             _export.Forget();
-            if (_refusedAt is { } at && Stopwatch.GetElapsedTime(at) > _settings.SnapshotHold)
-                SnapshotsWork(); // nobody asks any more
+            _snapshotErrors.Expire();
         });
         _owner.Kept(mark.Info());
     }
 
-    /// <summary>What the disk refuses is asked for, or sent, again; meanwhile it is told.</summary>
-    private void Snapshot(Action errand)
+    private void PrepareCompaction(Action<string?> done)
     {
-        try
-        {
-            errand();
-        }
-        catch (Exception e)
-            when (e
-                    is IOException
-                        or UnauthorizedAccessException
-                        or SqliteFailure { IsDamage: false }
-                        or StateRefused { InnerException: SqliteFailure { IsDamage: false } }
-            )
-        {
-            if (_refusedAt is null)
-                _owner.Snapshots(new IOException($"the disk refuses a snapshot beside {_file}: {e.Message}", e));
-            _refusedAt = Stopwatch.GetTimestamp();
-            return;
-        }
-        if (_refusedAt is not null)
-            SnapshotsWork();
+        _scrub.Postpone();
+        var compaction = StateCompaction.Prepare(_file, _settings, _state.Writer, () => _errands.IsClosing);
+        _errands.Hold();
+        Order(() => InstallCompaction(compaction, done));
     }
 
-    private void SnapshotsWork()
+    private void InstallCompaction(StateCompaction compaction, Action<string?> done)
     {
-        _refusedAt = null;
-        _owner.Snapshots(null);
+        _state.Close();
+        var error = compaction.Install();
+        ApplyAgain();
+        _errands.Release(compaction.Dispose, () => done(error));
     }
 
     private void AfterWriting(Action errand, Action<Exception> failed) =>
@@ -229,17 +215,7 @@ public sealed partial class KvEngine
             _state.Close();
             if (_state.IsLost && !Recovered())
                 return;
-            var wal = new FileInfo(_file + "-wal");
-            if (wal is { Exists: true, Length: > 0 })
-                throw new IOException(
-                    $"{wal.FullName} could not be emptied, so the snapshot up to {snapshot.Position.Index} can't "
-                        + "take the place of the state"
-                );
-            wal.Delete();
-            File.Delete(_file + "-shm");
-            File.Delete(_file + PageChecksums.Suffix);
-            File.Move(_import.Built, _file, overwrite: true);
-            StableStorage.FlushFolder(Path.GetDirectoryName(_file)!);
+            StateDatabase.Replace(_file, _import.Built);
             _digests.Clear();
             (_state, _machine, _applied) = OpenState();
             _owner.Applied(_applied);

@@ -9,6 +9,7 @@ public sealed class SqliteFile : IDisposable
 {
     private const int NoCheckpointOnClose = 1006; // SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE
     private const int PagesWritten = 9; // SQLITE_DBSTATUS_CACHE_WRITE
+    private const int InstructionsPerPoll = 10_000;
     private const int ShareOfFreeSpace = 8;
     private static readonly object TemporaryFolder = new();
 
@@ -131,6 +132,10 @@ public sealed class SqliteFile : IDisposable
     /// it into the database, and tells of no error.
     /// </summary>
     public void LeaveWriteAhead() => _ = raw.sqlite3_db_config(_handle, NoCheckpointOnClose, 1, out _);
+
+    /// <summary>From now on, long statements poll the condition and fail once it holds.</summary>
+    internal void InterruptWhen(Func<bool> condition) =>
+        raw.sqlite3_progress_handler(_handle, InstructionsPerPoll, _ => condition() ? 1 : 0, null);
 
     /// <summary>Closes it and leaves the write-ahead file as it is.</summary>
     public void Abandon()

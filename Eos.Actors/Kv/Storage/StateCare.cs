@@ -110,7 +110,7 @@ internal static class StateCare
     /// that may not be whole.
     /// </summary>
     /// <exception cref="IOException">The folder can't be used, or its disk does not store.</exception>
-    public static StateMark Copy(string file, string folder, StateSettings settings)
+    public static StateMark Copy(string file, string folder, StateSettings settings, Func<bool>? isClosing = null)
     {
         Directory.CreateDirectory(folder);
         if (Directory.EnumerateFileSystemEntries(folder).Any())
@@ -119,7 +119,7 @@ internal static class StateCare
         try
         {
             using (var db = StateDatabase.OpenReader(file, settings, settings.PageCacheBytes))
-                CopyInto(db, target + ".new");
+                CopyInto(db, target + ".new", isClosing ?? (() => false));
             using (var handle = File.OpenHandle(target + ".new", FileMode.Open, FileAccess.ReadWrite))
                 StableStorage.FlushFile(handle, target);
             File.Move(target + ".new", target);
@@ -135,8 +135,10 @@ internal static class StateCare
         }
     }
 
-    private static void CopyInto(SqliteFile db, string target)
+    /// <summary>Writes the database without gaps to a new file, which the caller syncs.</summary>
+    public static void CopyInto(SqliteFile db, string target, Func<bool> isClosing)
     {
+        db.InterruptWhen(isClosing);
         try
         {
             db.Query("VACUUM INTO ?1").Bind(1, target).Run();
@@ -144,29 +146,6 @@ internal static class StateCare
         catch (SqliteFailure e) when (!e.IsDamage)
         {
             throw new IOException($"{target} can't be written: {e.Message}", e); // SQLite names the state
-        }
-    }
-
-    /// <summary>Writes the file again without gaps, on the connection that writes.</summary>
-    /// <returns>Null, or why it was left as it is.</returns>
-    public static string? Compact(SqliteFile db)
-    {
-        var folder = Path.GetDirectoryName(Path.GetFullPath(db.Path))!;
-        // SQLite writes the new file to a temporary one, then from there to the write-ahead file.
-        var needed =
-            2 * (db.Number("PRAGMA page_count") - db.Number("PRAGMA freelist_count")) * db.Number("PRAGMA page_size");
-        var free = new DriveInfo(folder).AvailableFreeSpace;
-        if (free < needed)
-            return $"there is no room to compact {db.Path}: that takes {needed} bytes for a while, the disk of "
-                + $"{folder} has {free}; the state is as it was";
-        try
-        {
-            db.Vacuum();
-            return null;
-        }
-        catch (SqliteFailure e)
-        {
-            return $"{db.Path} could not be compacted, it is as it was: {e.Message}";
         }
     }
 }

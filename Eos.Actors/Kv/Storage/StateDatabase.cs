@@ -146,6 +146,27 @@ internal static class StateDatabase
             Begin(db, cluster, mark);
         });
 
+    /// <summary>
+    /// Renames a synced database over a closed state. A crash leaves one of the two, and never with the checksums of
+    /// the other.
+    /// </summary>
+    public static void Replace(string file, string replacement)
+    {
+        var folder = Path.GetDirectoryName(file)!;
+        var wal = new FileInfo(file + "-wal");
+        if (wal is { Exists: true, Length: > 0 })
+            throw new IOException($"{wal.FullName} could not be emptied, so {replacement} can't replace the state");
+
+        wal.Delete();
+        File.Delete(file + "-shm");
+        File.Delete(file + PageChecksums.Suffix);
+        StableStorage.FlushFolder(folder);
+        File.Move(replacement, file, overwrite: true);
+        StableStorage.FlushFolder(folder);
+        if (File.Exists(replacement + PageChecksums.Suffix))
+            File.Move(replacement + PageChecksums.Suffix, file + PageChecksums.Suffix);
+    }
+
     private static SqliteFile Guarded(string file, StateSettings settings, bool create, Action<SqliteFile> prepare)
     {
         SqliteFile? db = null;

@@ -7,9 +7,9 @@ namespace Eos.Kv;
 internal sealed class StateErrands : IDisposable
 {
     private readonly object _gate = new();
-    private readonly Queue<Action> _errands = [];
     private readonly Action<Exception> _failed;
     private readonly Thread _thread;
+    private Queue<Action> _errands = [];
     private bool _held;
     private bool _closing;
 
@@ -40,10 +40,12 @@ internal sealed class StateErrands : IDisposable
             _held = true;
     }
 
-    public void Release()
+    /// <param name="first">Errands that go before those that are waiting.</param>
+    public void Release(params Action[] first)
     {
         lock (_gate)
         {
+            _errands = new Queue<Action>([.. first, .. _errands]);
             _held = false;
             Monitor.Pulse(_gate);
         }

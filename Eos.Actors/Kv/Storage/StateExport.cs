@@ -8,7 +8,7 @@ namespace Eos.Kv;
 /// <summary>
 /// The snapshot that lagging members fetch: a file of all rows beside the state, written out when the first of them
 /// asks. At most one is there; it gives way to a newer one only when a newer one is asked for, and goes when nobody has
-/// read it for a time. Except for <see cref="IsHeld"/>, used on the thread of errands.
+/// read it for a time. Except for <see cref="IsHeld"/> and <see cref="Enqueue"/>, used on the thread of errands.
 /// </summary>
 /// <param name="file">The state's file.</param>
 /// <param name="kept">Told of a snapshot that was written out, when the state itself is safe that far.</param>
@@ -26,12 +26,21 @@ internal sealed class StateExport(
     private readonly ExportHold _hold = new(settings.SnapshotHold, () => Stopwatch.GetElapsedTime(0));
     private SnapshotInfo? _ready;
     private volatile bool _making;
+    private int _queuedReads;
     private bool _wasSentWhole;
 
     private string Path => file + "-export";
 
     /// <summary>Somebody is fetching it: the log after it must stay. Not for ever.</summary>
-    public bool IsHeld => _making || _hold.IsHeld;
+    public bool IsHeld => _making || Volatile.Read(ref _queuedReads) > 0 || _hold.IsHeld;
+
+    /// <summary>A read holds the snapshot while it waits, because a backup before it may outlast the hold.</summary>
+    public void Enqueue(Action read)
+    {
+        Interlocked.Increment(ref _queuedReads);
+        errands.Run(read);
+        errands.Run(() => Interlocked.Decrement(ref _queuedReads));
+    }
 
     /// <summary>What is left of an earlier life.</summary>
     public void Clean()
@@ -46,7 +55,7 @@ internal sealed class StateExport(
         if (_ready is null || _making || IsHeld)
             return;
         _ready = null;
-        File.Delete(Path);
+        GradualDeletion.Delete(Path);
     }
 
     public void Read(SnapshotInfo asked, ulong offset, int maxBytes, StateWriter writer, Action<SnapshotPiece> found)

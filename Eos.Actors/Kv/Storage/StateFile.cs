@@ -76,6 +76,8 @@ internal sealed class StateFile : IKvStore, IDisposable
     /// </summary>
     public bool IsLost => Writer.IsLost;
 
+    public bool IsClosed { get; private set; }
+
     public StateWriter Writer { get; }
 
     public PageChecksums Checksums { get; }
@@ -218,6 +220,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     /// <summary>Closes the file as it is.</summary>
     public void Dispose()
     {
+        IsClosed = true;
         _reader.Dispose();
         Writer.Dispose();
     }

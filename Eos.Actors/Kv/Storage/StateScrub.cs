@@ -11,9 +11,6 @@ internal sealed class StateScrub : IDisposable
 {
     private const long BytesPerStep = 1 << 20;
 
-    /// <summary>A pass that a restart has interrupted is repeated soon, but not while the node starts.</summary>
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(1);
-
     private readonly string _file;
     private readonly StateSettings _settings;
     private readonly StateErrands _errands;
@@ -29,7 +26,12 @@ internal sealed class StateScrub : IDisposable
         _errands = errands;
         _writer = writer;
         var interval = settings.ScrubInterval;
-        _timer = new Timer(_ => Start(), null, interval < FirstDelay ? interval : FirstDelay, interval);
+        _timer = new Timer(
+            _ => Start(),
+            null,
+            interval < settings.ScrubDelay ? interval : settings.ScrubDelay,
+            interval
+        );
     }
 
     /// <summary>Starts a pass, unless one is running. May be called on any thread.</summary>
@@ -40,6 +42,14 @@ internal sealed class StateScrub : IDisposable
     {
         _errands.Run(Cancel);
         Start();
+    }
+
+    /// <summary>Ends the running pass, if there is one, and repeats it after the current errand.</summary>
+    public void Postpone()
+    {
+        if (_pass is not null)
+            Start();
+        Cancel();
     }
 
     /// <summary>Ends the running pass and closes its connection.</summary>

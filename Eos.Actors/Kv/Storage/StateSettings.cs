@@ -34,6 +34,9 @@ public sealed record StateSettings(
     /// <summary>The time between two background checks of all rows.</summary>
     internal TimeSpan ScrubInterval { get; init; } = Timeout.InfiniteTimeSpan;
 
+    /// <summary>The time from the start to the first of these checks, unless the interval is shorter.</summary>
+    internal TimeSpan ScrubDelay { get; init; }
+
     public static StateSettings From(Settings s)
     {
         var settings = new StateSettings(
@@ -51,6 +54,7 @@ public sealed record StateSettings(
         )
         {
             ScrubInterval = s.Duration("scrub-interval"),
+            ScrubDelay = s.Duration("scrub-delay"),
         };
         settings.Check();
         return settings;
@@ -72,6 +76,7 @@ public sealed record StateSettings(
             ScrubInterval >= TimeSpan.FromMilliseconds(100) && ScrubInterval <= TimeSpan.FromDays(30),
             "scrub-interval must be 100ms .. 30d"
         );
+        Must(ScrubDelay >= TimeSpan.FromMilliseconds(100), "scrub-delay must be at least 100ms");
         Must(SnapshotHold >= TimeSpan.FromMilliseconds(10), "snapshot-hold must be at least 10ms");
     }
 

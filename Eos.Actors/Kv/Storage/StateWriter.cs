@@ -51,6 +51,7 @@ internal sealed class StateWriter : IDisposable
     private bool _closing;
     private Exception? _ended; // why nothing more is written
     private volatile bool _isLost;
+    private volatile ChangeSpool? _spool;
     private int _longReaders;
 
     // the thread's own
@@ -121,18 +122,19 @@ internal sealed class StateWriter : IDisposable
             givenUp
         );
 
-    /// <summary>Writes the file again without gaps. Flushes wait meanwhile.</summary>
-    /// <param name="done">Null, or why it is as it was.</param>
-    public void Compact(Action<string?> done) =>
+    /// <summary>Tries to move the write-ahead file into the database, and calls back whatever the outcome.</summary>
+    public void Checkpoint(Action done) =>
         Do(
             db =>
             {
-                var trouble = StateCare.Compact(db);
                 Checkpoint(db, from: 0);
-                done(trouble);
+                done();
             },
-            e => done($"{_file} could not be compacted: {e.Message}")
+            _ => done()
         );
+
+    /// <summary>Appends the rows of every flush that commits from now on to the spool; null ends that.</summary>
+    public void SpoolTo(ChangeSpool? spool) => _spool = spool;
 
     /// <summary>While somebody reads for long, the write-ahead file is not waited for.</summary>
     public void LongReading(bool begins) =>
@@ -234,6 +236,7 @@ internal sealed class StateWriter : IDisposable
             },
             flush.Keep
         );
+        _spool?.Append(flush.Rows);
         _untidy = true;
         if (flush.Keep)
             _events.Kept(flush.Mark);

@@ -83,7 +83,7 @@ public sealed class StateConversionTests : IDisposable
                 Crash($"{pieces}-end", rows);
                 if (pieces != 2)
                     continue;
-                Assert.Null(StateCare.Compact(db));
+                db.Vacuum();
                 var copy = StateCare.Copy(Path, _folder.Of("copy"), StateFiles.Knobs());
                 Assert.Equal(rows.Count, copy.Machine.Digest.Rows);
                 Check(System.IO.Path.Combine(_folder.Of("copy"), "state.db"), rows);

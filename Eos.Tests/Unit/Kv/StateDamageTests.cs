@@ -127,7 +127,7 @@ public sealed class StateDamageTests : IDisposable
         Assert.True(new FileInfo(Checksums).Length * (1024 / sizeof(uint)) <= new FileInfo(Path).Length);
 
         await File.WriteAllBytesAsync(Checksums, []);
-        using (StateFiles.Engine(Path, _ear, "scrub-interval = 100ms"))
+        using (StateFiles.Engine(Path, _ear, "scrub-delay = 100ms"))
             await Eventually.True(HasChecksumsOfLargeRows, "their pages have checksums again");
         Assert.Null(_ear.Failure);
     }

@@ -125,32 +125,10 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal("$" + new string('v', 2000), await feed.Ask("get key1"));
     }
 
-    [Fact]
-    public async Task Compacting_takes_its_room_on_the_disk_of_the_state()
-    {
-        // what fits into the cache needs no file
-        using var engine = StateFiles.Engine(Path, new EngineEar(), "page-cache-size = 2 MiB");
-        var feed = new EngineFeed(engine);
-        for (var i = 0; i < 10; i++)
-            feed.Foreign($"set key{i} {new string('v', 1_000_000)}");
-        await feed.Ask("get key1");
-        using var watcher = new FileSystemWatcher(_folder.Path) { EnableRaisingEvents = true };
-        var temporary = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        watcher.Created += (_, e) =>
-        {
-            if (e.Name!.StartsWith("etilqs_", StringComparison.Ordinal))
-                temporary.TrySetResult(); // SQLite's
-        };
-        var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        engine.Compact(done.SetResult);
-        Assert.Null(await done.Task.WaitAsync(EngineFeed.Timeout));
-        await temporary.Task.WaitAsync(EngineFeed.Timeout);
-    }
-
     [FullDiskFact]
     public async Task Without_room_to_compact_the_state_stays_as_it_was_and_the_reason_is_told()
     {
-        using var disk = new TinyMount(megabytes: 24);
+        using var disk = new TinyMount(megabytes: 23);
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(System.IO.Path.Combine(disk.Path, "state.db"), ear);
         var feed = new EngineFeed(engine);

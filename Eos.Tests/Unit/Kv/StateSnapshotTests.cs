@@ -207,6 +207,21 @@ public sealed class StateSnapshotTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task A_read_that_waits_behind_a_backup_holds_the_snapshot()
+    {
+        using var backup = new ManualResetEventSlim();
+        using var errands = new StateErrands(_ => { });
+        var export = new StateExport(_folder.Of("busy.db"), StateFiles.Cluster, StateFiles.Knobs(), errands, _ => { });
+        errands.Run(() => backup.Wait(EngineFeed.Timeout));
+
+        export.Enqueue(() => { });
+        Assert.True(export.IsHeld);
+
+        backup.Set();
+        await Eventually.Is(() => Task.FromResult(export.IsHeld), isHeld => !isHeld, "the hold ends");
+    }
+
     private async Task<SnapshotInfo> Kept(ulong index) =>
         (
             await Eventually.Is(

@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using Eos.Kernel;
+using Eos.Raft;
+
+namespace Eos.Kv;
+
+/// <summary>Tells a member when its disk starts or stops refusing snapshots. Used on the thread of errands.</summary>
+/// <param name="lifetime">An error is withdrawn if no member has retried for this long.</param>
+internal sealed class SnapshotErrors(string file, IStateMachineOwner owner, TimeSpan lifetime)
+{
+    private long? _failedAt;
+
+    /// <summary>A disk error is only reported, because the chunk is requested or sent again.</summary>
+    public void Guard(Action errand)
+    {
+        try
+        {
+            errand();
+        }
+        catch (Exception e) when (IsDiskError(e))
+        {
+            if (_failedAt is null)
+                owner.Snapshots(new IOException($"the disk refuses a snapshot beside {file}: {e.Message}", e));
+            _failedAt = Stopwatch.GetTimestamp();
+            return;
+        }
+        if (_failedAt is not null)
+            Clear();
+    }
+
+    public void Expire()
+    {
+        if (_failedAt is { } at && Stopwatch.GetElapsedTime(at) > lifetime)
+            Clear();
+    }
+
+    private static bool IsDiskError(Exception e) =>
+        e
+            is IOException
+                or UnauthorizedAccessException
+                or SqliteFailure { IsDamage: false }
+                or StateRefused { InnerException: SqliteFailure { IsDamage: false } };
+
+    private void Clear()
+    {
+        _failedAt = null;
+        owner.Snapshots(null);
+    }
+}
