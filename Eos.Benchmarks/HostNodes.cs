@@ -7,14 +7,14 @@ namespace Eos.Benchmarks;
 internal sealed class HostNodes : IAsyncDisposable
 {
     /// <summary>The node as users run it, compiled ahead of time; without one, that of this build.</summary>
-    private static readonly string OwnProgram = Environment.GetEnvironmentVariable("EOS_NODE")
+    public static readonly string OwnProgram = Environment.GetEnvironmentVariable("EOS_NODE")
         ?? Path.Combine(AppContext.BaseDirectory, "Eos.Host.dll");
 
     private readonly List<ServerProcess> _nodes = [];
     private readonly List<(string Folder, List<string> Arguments)> _starts = [];
     private readonly int[] _remoting;
 
-    private HostNodes(int count) => _remoting = ServerProcess.FreePorts(count);
+    private HostNodes(int[] remoting) => _remoting = remoting;
 
     public IReadOnlyList<ServerProcess> All => _nodes;
 
@@ -26,15 +26,20 @@ internal sealed class HostNodes : IAsyncDisposable
     /// <summary>The first one makes the keys by which the nodes of an instance know each other.</summary>
     /// <param name="settings">Of each node, key=value.</param>
     /// <param name="program">The Eos.Host.dll of another build; null: ours.</param>
+    /// <param name="ports">The remoting ports, which nodes with existing data must keep; null: free ones.</param>
     public static async Task<HostNodes> StartAsync(
         string folder,
         int count,
         string roles,
         Func<int, IEnumerable<string>> settings,
-        string? program = null
+        string? program = null,
+        int[]? ports = null
     )
     {
-        var nodes = new HostNodes(count) { Keytab = Path.Combine(folder, "node1", "keytab") };
+        var nodes = new HostNodes(ports ?? ServerProcess.FreePorts(count))
+        {
+            Keytab = Path.Combine(folder, "node1", "keytab"),
+        };
         try
         {
             for (var i = 0; i < count; i++)
