@@ -3,54 +3,15 @@ using System.Diagnostics;
 namespace Eos.Benchmarks;
 
 /// <summary>Three nodes of MinIO with two drives each, which store objects as 4+2 and heal them.</summary>
-internal sealed class MinioHealing : IAsyncDisposable
+internal sealed class MinioHealing(string folder, MinioNodes nodes) : IAsyncDisposable
 {
     private const int Nodes = 3;
 
-    private readonly string _folder;
-    private readonly List<ServerProcess> _nodes;
-    private readonly S3Client _client;
-
-    private MinioHealing(string folder)
-    {
-        _folder = folder;
-        var ports = ServerProcess.FreePorts(Nodes);
-        _client = new S3Client(ports[0]);
-        string[] command =
-        [
-            "MINIO_UPDATE=off",
-            "MINIO_CALLHOME_ENABLE=off",
-            "MINIO_BROWSER=off",
-            "MINIO_CI_CD=on", // The drives may be on the root disk.
-            "MINIO_STORAGE_CLASS_STANDARD=EC:2",
-            $"MINIO_ROOT_USER={S3Client.KeyId}",
-            $"MINIO_ROOT_PASSWORD={S3Client.Secret}",
-            $"HOME={folder}",
-            "minio",
-            "server",
-        ];
-        var drives = Enumerable.Range(0, 2 * Nodes).Select(i => $"http://127.0.0.1:{ports[i % Nodes]}{DriveOf(i)}");
-        _nodes =
-        [
-            .. ports.Select(port =>
-                ServerProcess.Start(
-                    "env",
-                    folder,
-                    $"{port}.log",
-                    [.. command, "--address", $"127.0.0.1:{port}", .. drives]
-                )
-            ),
-        ];
-    }
+    private readonly S3Client _client = new(nodes.Port);
 
     /// <summary>Null, with a line on standard error, where it is not installed.</summary>
-    public static MinioHealing? Start(string folder)
-    {
-        if (ServerProcess.Exists("minio"))
-            return new MinioHealing(folder);
-        Console.Error.WriteLine("MinIO is left out: needs minio (conda-forge package minio-server)");
-        return null;
-    }
+    public static MinioHealing? Start(string folder) =>
+        MinioNodes.Start(folder, Nodes, 2 * Nodes) is { } started ? new(folder, started) : null;
 
     /// <summary>Removes the objects from some drives, and has them healed. The first call stores them.</summary>
     /// <returns>Seconds until all are back.</returns>
@@ -83,11 +44,10 @@ internal sealed class MinioHealing : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
-        foreach (var node in _nodes)
-            await node.DisposeAsync();
+        await nodes.DisposeAsync();
     }
 
-    private string DriveOf(int index) => Path.Combine(_folder, $"drive{index}");
+    private string DriveOf(int index) => MinioNodes.DriveOf(folder, index);
 
     private async Task FillAsync(int count, byte[] bytes)
     {
