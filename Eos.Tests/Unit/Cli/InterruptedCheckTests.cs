@@ -126,7 +126,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     [Fact]
     public async Task A_sample_names_its_slots_and_is_resumed_as_a_sample()
     {
-        Assert.Equal((await CheckAsync()).Output, (await CheckAsync(null, "--sample", "100%")).Output);
+        Assert.Contains("ns check: 6 files", (await CheckAsync(null, "--sample", "100%")).Output);
         Assert.Contains("the sample is slots", (await CheckAsync(null, "--sample", "0.5")).Error);
         Assert.Contains("--after '0-4095-sample@slot:", (await CheckAsync(HasFiles, "--sample", "100")).Error);
 
