@@ -57,7 +57,7 @@ public sealed class GrowBench : IBenchmark
     {
         if (!await new GrowFill(node).RunAsync(files))
         {
-            Console.WriteLine($"{files:N0} files: skipped, because the folder is from a larger run");
+            Console.WriteLine($"{files:N0} files: skipped, because the folder has more");
             return;
         }
 

@@ -17,13 +17,13 @@ internal sealed class GrowFill(GrowNode node)
     private const string TemplatePath = "/eos/dev/template";
     private const int StagesPerReport = 100;
 
-    /// <returns>False: the node has been prepared for more files than that.</returns>
+    /// <returns>False: the node already has more files than that.</returns>
     public async Task<bool> RunAsync(int files)
     {
         var stages = files / FilesPerStage;
         await node.Client.MakeDirectoryAsync(Root, parents: true);
         var root = await ReadDirectoryAsync(Root);
-        if (root.Directories > (ulong)stages)
+        if (root.Directories > (ulong)stages && (await ReadDirectoryAsync(StagePath(stages))).Directories > 0)
             return false;
         if (root.Tree.Files == (ulong)files)
             return true;
