@@ -1,5 +1,5 @@
 using System.Globalization;
-using Eos.Operations;
+using Eos.Api;
 using AdminRecord = Eos.Gateway.GatewayProtocol.AdminRecord;
 
 namespace Eos.Benchmarks;
@@ -18,7 +18,7 @@ internal sealed class GrowMaintenance(GrowNode node)
         var files = 0ul;
         await MeasureAsync("ns check --sample 1", async () =>
         {
-            var sample = SlotRange.Sample(percent: 1, (uint)Guid.NewGuid().GetHashCode());
+            var sample = CheckSample.Choose(percent: 1, (uint)Guid.NewGuid().GetHashCode());
             var done = await node.Client.ResumeNamespaceCheckAsync($"{sample}@", _ => { });
             files = done.Faults == 0 ? done.Files : throw new InvalidOperationException($"the check says {done}");
         });

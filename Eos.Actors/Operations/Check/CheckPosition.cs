@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
@@ -8,29 +9,18 @@ namespace Eos.Operations;
 /// <summary>The slots from the first to the last, both included.</summary>
 internal readonly record struct SlotRange(int First, int Last)
 {
-    private const string SampleSuffix = "-sample";
-
     public static readonly SlotRange All = new(0, Slots.Count - 1);
 
     /// <summary>The check leaves out the comparisons that read a whole index.</summary>
     public bool IsSample { get; init; }
-
-    /// <summary>At least that share of the slots. Slots are hashes, so any range is a fair sample.</summary>
-    /// <param name="random">Selects the range. Ranges are aligned, so that those at the ends are not rare.</param>
-    public static SlotRange Sample(double percent, uint random)
-    {
-        var count = Math.Max(1, (int)Math.Ceiling(Slots.Count * percent / 100));
-        var first = Math.Min((int)(random % Slots.Count) / count * count, Slots.Count - count);
-        return new SlotRange(first, first + count - 1) { IsSample = true };
-    }
 
     public static int SlotOf(DirectoryId directory) => Slots.ComputeSlot(DirectorySharding.PersistenceIdOf(directory));
 
     /// <summary>Null: the text is not `A-B` or `A-B-sample` of two slots in order.</summary>
     public static SlotRange? Parse(string text)
     {
-        var isSample = text.EndsWith(SampleSuffix, StringComparison.Ordinal);
-        var slots = (isSample ? text[..^SampleSuffix.Length] : text).Split('-');
+        var isSample = text.EndsWith(CheckSample.Suffix, StringComparison.Ordinal);
+        var slots = (isSample ? text[..^CheckSample.Suffix.Length] : text).Split('-');
         return slots is [var a, var b] && ParseSlot(a) is { } first && ParseSlot(b) is { } last && first <= last
             ? new SlotRange(first, last) { IsSample = isSample }
             : null;
@@ -46,7 +36,7 @@ internal readonly record struct SlotRange(int First, int Last)
     public bool Has(DirectoryId directory) => this == All || Has(SlotOf(directory));
 
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{First}-{Last}{(IsSample ? SampleSuffix : "")}");
+        string.Create(CultureInfo.InvariantCulture, $"{First}-{Last}{(IsSample ? CheckSample.Suffix : "")}");
 }
 
 /// <summary>Where a check is. The text begins with `A-B@` unless the check covers all slots.</summary>

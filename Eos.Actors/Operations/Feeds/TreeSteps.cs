@@ -179,7 +179,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return true;
     }
 
-    /// <summary>Takes back what was set aside last with the key. An older copy may lack the file's hard links.</summary>
+    /// <summary>Takes back what was set aside last with the key. An older copy may lack its hard links.</summary>
     /// <returns>Null: nothing there has the key.</returns>
     public async Task<TreeEntry?> FetchAsync(DirectoryId[] asides, string key, TreeName to)
     {

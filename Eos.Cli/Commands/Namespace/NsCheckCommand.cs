@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using Eos.Api;
 using Eos.Cli.Render;
 using Eos.Gateway;
 using Eos.Kernel;
-using Eos.Operations;
 
 namespace Eos.Cli.Commands;
 
@@ -110,8 +110,10 @@ internal static class NsCheckCommand
         if (!isNumber || percent is not (> 0 and <= 100))
             throw new EosException(Errno.Invalid, "--sample is a percentage above 0 and up to 100");
 
-        var range = SlotRange.Sample(percent, (uint)Guid.NewGuid().GetHashCode());
-        session.Terminal.Error.WriteLine($"info: the sample is slots {range.First}-{range.Last} of {SlotRange.All}");
+        var range = CheckSample.Choose(percent, (uint)Guid.NewGuid().GetHashCode());
+        session.Terminal.Error.WriteLine(
+            $"info: the sample is slots {range[..^CheckSample.Suffix.Length]} of 0-{CheckSample.Slots - 1}"
+        );
         return $"{range}@";
     }
 

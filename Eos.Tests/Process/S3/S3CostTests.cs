@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using Eos.Kernel;
 using Eos.Tests.Support;
 using Xunit.Abstractions;
 
@@ -36,12 +36,12 @@ public sealed class S3CostTests(ITestOutputHelper output)
 
         foreach (var text in (string[])["new", "overwritten"])
         {
-            var clock = Stopwatch.StartNew();
+            var begun = SystemClock.Instance.Now;
             var before = await CountAsync();
             for (var i = 0; i < Objects; i++)
                 await user.PutAsync("cost", $"{i}", text);
             var cost = (await CountAsync()).Zip(before, (after, earlier) => after - earlier).ToArray();
-            var seconds = 1 + clock.Elapsed.TotalSeconds;
+            var seconds = 1 + (SystemClock.Instance.Now - begun).TotalSeconds;
 
             output.WriteLine($"{text}, {seconds:f1} s: requests, commits, syncs, messages = {string.Join(", ", cost)}");
             // The lookup of the bucket and the open. A staged overwrite takes two more.

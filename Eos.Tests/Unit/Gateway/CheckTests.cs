@@ -362,7 +362,7 @@ public abstract class CheckTests
         [InlineData(0.001, 4103, "7-7-sample")]
         [InlineData(100, 77, "0-4095-sample")]
         public void A_sample_has_at_least_its_share_of_the_slots(double percent, uint random, string range) =>
-            Assert.Equal(range, SlotRange.Sample(percent, random).ToString());
+            Assert.Equal(range, $"{SlotRange.Parse(CheckSample.Choose(percent, random))}");
 
         [Fact]
         public void It_wakes_nobody_and_goes_on_within_a_large_directory_that_is_asked_once_for_many_children()

@@ -88,7 +88,7 @@ internal static class SmallLoad
         private readonly HttpTarget _target;
         private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
 
-        /// <summary>An object repeats this block, each time with another stamp, so nothing can be deduplicated.</summary>
+        /// <summary>An object repeats this block, each time with another stamp, against deduplication.</summary>
         private readonly byte[] _block;
         private readonly byte[] _buffer;
 
