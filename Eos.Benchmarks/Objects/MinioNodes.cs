@@ -15,6 +15,9 @@ internal sealed record MinioNodes(int Port, ServerProcess[] Processes) : IAsyncD
             return null;
         }
 
+        // In a container, MinIO's nodes refuse each other's loopback addresses.
+        var address = nodes > 1 ? Environment.GetEnvironmentVariable("EOS_BENCH_ADDRESS") : null;
+        var (host, bind) = address is null ? ("127.0.0.1", "127.0.0.1") : (address, "");
         var ports = ServerProcess.FreePorts(nodes);
         string[] command =
         [
@@ -31,16 +34,11 @@ internal sealed record MinioNodes(int Port, ServerProcess[] Processes) : IAsyncD
         ];
         var paths = Enumerable
             .Range(0, drives)
-            .Select(i => (nodes > 1 ? $"http://127.0.0.1:{ports[i % nodes]}" : "") + DriveOf(folder, i));
+            .Select(i => (nodes > 1 ? $"http://{host}:{ports[i % nodes]}" : "") + DriveOf(folder, i));
         return new(
             ports[0],
             Array.ConvertAll(ports, port =>
-                ServerProcess.Start(
-                    "env",
-                    folder,
-                    $"{port}.log",
-                    [.. command, "--address", $"127.0.0.1:{port}", .. paths]
-                )
+                ServerProcess.Start("env", folder, $"{port}.log", [.. command, "--address", $"{bind}:{port}", .. paths])
             )
         );
     }
