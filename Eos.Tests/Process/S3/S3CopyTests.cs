@@ -67,6 +67,25 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
         Assert.Equal(Text, await Ann.ReadAsync(B, "f"));
     }
 
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(100_000)]
+    public async Task A_source_that_is_overwritten_meanwhile_is_copied_as_the_old_or_the_new_object(int size)
+    {
+        await Ann.PutAsync(B, "f", new string('a', size));
+        for (var letter = 'b'; letter < 'l'; letter++)
+        {
+            string[] either = [new((char)(letter - 1), size), new(letter, size)];
+            var put = Ann.PutAsync(B, "f", either[1]);
+            await Parallel.ForAsync(0, 4, async (i, cancel) =>
+            {
+                await Ann.CopyObjectAsync(CopyTo($"copy{i}"), cancel);
+                Assert.Contains(await Ann.ReadAsync(B, $"copy{i}"), either);
+            });
+            await put;
+        }
+    }
+
     private CopyObjectRequest CopyTo(string key) =>
         new()
         {

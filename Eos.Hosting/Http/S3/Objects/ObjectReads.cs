@@ -10,7 +10,13 @@ namespace Eos.Host.Http;
 /// <summary>GetObject, HeadObject and GetObjectAttributes.</summary>
 internal static class ObjectReads
 {
-    public static async Task GetAsync(S3Call call)
+    public static Task GetAsync(S3Call call) =>
+        RetryIfReplacedAsync(call, async _ =>
+            await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ, SendsBytes(call)))
+        );
+
+    /// <summary>Begins a request again if the object that it reads is replaced before the response starts.</summary>
+    public static async Task RetryIfReplacedAsync(S3Call call, Func<S3Call, Task> read)
     {
         var originalHeaders = call.Response.Headers.ToList();
         var attempts = 0;
@@ -25,7 +31,7 @@ internal static class ObjectReads
                     originalHeaders.ForEach(call.Response.Headers.Add);
                 }
 
-                await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ, SendsBytes(call)));
+                await read(call);
                 return true;
             },
             error =>

@@ -21,7 +21,9 @@ internal static class ObjectWrites
         body.Checksum?.AddTo(call);
     }
 
-    public static async Task CopyAsync(S3Call call)
+    public static Task CopyAsync(S3Call call) => ObjectReads.RetryIfReplacedAsync(call, CopyOnceAsync);
+
+    private static async Task CopyOnceAsync(S3Call call)
     {
         var request = call.Request;
         var target = NewObject.Of(call, request.Key);

@@ -71,7 +71,9 @@ internal static class Multipart
             call.SetHeader(sum.Header, sum.Value);
     }
 
-    public static async Task CopyPartAsync(S3Call call)
+    public static Task CopyPartAsync(S3Call call) => ObjectReads.RetryIfReplacedAsync(call, CopyPartOnceAsync);
+
+    private static async Task CopyPartOnceAsync(S3Call call)
     {
         var number = PartNumberOf(call.Request);
         var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
