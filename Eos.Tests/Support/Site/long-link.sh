@@ -8,6 +8,7 @@ export SUPPORT=$3/Eos.Tests/Support/Site PATH=$1/bin:$PATH:/usr/sbin HOME=$1 EOS
 dotnet=$(readlink -f "$(command -v dotnet)")
 unset EOS_DATA EOS_MGM_URL EOS_KEYTAB EOS_SOCKET EOS_ANY_PORTS {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
 mount --make-rprivate /
+umount --all --lazy -c -t fuse.eos || true # Copies of other tests' mounts would keep their workers running.
 mount -t tmpfs run /run
 mkdir bin
 printf '#!/bin/bash\nexec %q %q "$@"\n' "$dotnet" "$2/eos.dll" >bin/eos

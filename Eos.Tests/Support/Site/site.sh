@@ -3,6 +3,7 @@
 # Runs each script that standard input names, and answers with "done STATUS". This shell's own machine is the users' laptop.
 set -eu
 mount --make-rprivate /
+umount --all --lazy -c -t fuse.eos || true # Copies of other tests' mounts would keep their workers running.
 mkdir "$1"/{bin,program,repository}
 mount --bind "$2" "$1/program"
 mount --bind "$3" "$1/repository"
