@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
@@ -18,6 +19,8 @@ internal sealed partial class RequestWorker
     private sealed record Alarm;
 
     private void StartDeadline() => _giveUpAt = _parts.SteadyClock.Now + _settings.RequestDeadline;
+
+    void IOperationContext.NoteProgress() => StartDeadline();
 
     private void RepeatAfter(TimeSpan pause)
     {

@@ -36,6 +36,11 @@ public interface IOperationContext
     /// <summary>Completes after the next answer of a directory, when whoever asked for it has gone on.</summary>
     Task NextAnswerAsync();
 
+    /// <summary>
+    /// Restarts the request's deadline. A walk calls this as it advances, because a retry would begin at the top.
+    /// </summary>
+    internal void NoteProgress() { }
+
     /// <summary>Asks this node's master actor.</summary>
     Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request);
 

@@ -213,6 +213,25 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         ExpectMsg<Unknown>();
     }
 
+    [Fact]
+    public void Progress_restarts_the_deadline()
+    {
+        var moment = TimeSpan.FromMilliseconds(100);
+        var worker = Worker(async context =>
+        {
+            await context.AskDirectoryAsync(Lookup("a"));
+            context.NoteProgress();
+            await context.AskDirectoryAsync(Lookup("b"));
+        });
+        var first = ExpectMsg<DirectoryProtocol.Lookup>();
+        Pass(worker, Reference.RequestDeadline - moment, first);
+        worker.Tell(new DirectoryProtocol.Gone(first.Directory, first.Op));
+        var second = ExpectMsg<DirectoryProtocol.Lookup>();
+        Pass(worker, Reference.RequestDeadline - moment, second);
+        Time.Advance(moment);
+        ExpectMsg<Unknown>();
+    }
+
     /// <summary>An answer without an operation id could be taken for that of the next request.</summary>
     [Fact]
     public void A_worker_that_may_hear_more_takes_no_other_request()

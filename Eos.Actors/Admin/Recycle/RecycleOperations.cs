@@ -174,7 +174,10 @@ internal sealed class RecyclePurgeOperation(
         var (bins, end) = await ChooseAsync(Intent.Delete);
         if (end is not null)
             return end;
-        var purge = new RecyclePurge(bins, date, IsMeant, null, isDry: false, Facts, Context);
+        var purge = new RecyclePurge(bins, date, IsMeant, null, isDry: false, Facts, Context)
+        {
+            Only = key is { } only ? (only, Call with { Caller = Caller.Root }) : null,
+        };
         var refused = await purge.RunAsync();
         var hasFound = purge.Trees + purge.Files + purge.Kept > 0;
         if (RefuseStranger(hasFound) is { } stranger)

@@ -68,6 +68,7 @@ internal abstract class RecycleWalk(
             var reply = await AskAsync(
                 new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), after, EntryPages.MaxEntries)
             );
+            Context.NoteProgress();
             if (reply is not DirectoryProtocol.Page { Entries.IsEmpty: false } page)
                 yield break;
             yield return page;
@@ -184,6 +185,11 @@ internal sealed class RecyclePurge(
     public ulong Files { get; private set; }
     public ulong Bytes { get; private set; }
 
+    /// <summary>
+    /// The only entry that fits, and the client's operation. The entry is removed under that id, so a retry succeeds.
+    /// </summary>
+    public (RecycleKey Key, DirectoryProtocol.Call Call)? Only { get; init; }
+
     private const int SiblingsAtOnce = 8;
 
     /// <summary>So many fit into one report, also with long paths.</summary>
@@ -205,8 +211,11 @@ internal sealed class RecyclePurge(
         await foreach (var item in ReadItemsAsync(folder))
             if (fits(item))
                 found.Add(item);
+        if (found.Count == 0 && Only is var (key, call) && await WasRemovedAsync(folder, call))
+            Count(key);
         foreach (var item in found)
         {
+            Context.NoteProgress();
             if (max <= Bytes)
             {
                 IsDone = true;
@@ -215,22 +224,41 @@ internal sealed class RecyclePurge(
             if (!isDry && !await RemoveAsync(item))
                 continue;
             Bytes += item.Bytes;
-            if (item.Key.IsTree)
-                Trees++;
-            else
-                Files++;
+            Count(item.Key);
         }
         if (!isDry && folder.Day is { } day && day < DateOnly.FromDateTime(Facts.Now.ToDateTimeOffset().UtcDateTime))
-            await WithOwnIdAsync(call => // stays if something is left
-                RemoveDirectoryAsync(folder.Entry.Name, folder.Above, folder.Entry, call)
+            await WithOwnIdAsync(own => // stays if something is left
+                RemoveDirectoryAsync(folder.Entry.Name, folder.Above, folder.Entry, own)
             );
     }
 
+    private void Count(RecycleKey key)
+    {
+        if (key.IsTree)
+            Trees++;
+        else
+            Files++;
+    }
+
+    private async Task<bool> WasRemovedAsync(RecycleFolder folder, DirectoryProtocol.Call call) =>
+        await AskAsync(Lookup(folder.Entry.Id, "", call.Op))
+            is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done };
+
     /// <returns>False: something of it is left.</returns>
-    private Task<bool> RemoveAsync(RecycleItem item) =>
-        item.Entry is ChildEntry tree
-            ? RemoveTreeAsync(item.Parent, tree, item.Path, SiblingsAtOnce)
-            : RemoveFilesAsync(item.Parent.Id, [(item.Entry.Name, item.Path)]);
+    private async Task<bool> RemoveAsync(RecycleItem item)
+    {
+        if (item.Entry is ChildEntry tree && !await EmptyAsync(item.Parent, tree, item.Path, SiblingsAtOnce))
+            return false;
+        return await (Only is var (_, call) ? RemoveEntryAsync(call) : WithOwnIdAsync(RemoveEntryAsync));
+
+        async Task<bool> RemoveEntryAsync(DirectoryProtocol.Call call)
+        {
+            if (item.Entry is ChildEntry emptied)
+                return await RemoveEmptyAsync(item.Parent, emptied, item.Path, call);
+            var reply = await AskAsync(new DirectoryProtocol.RemoveFile(item.Parent.Id, call, item.Entry.Name));
+            return Note(WhyLeft(reply, item.Entry.Name, item.Path));
+        }
+    }
 
     /// <param name="files">Names, and the paths that they had.</param>
     private async Task<bool> RemoveFilesAsync(DirectoryId directory, IReadOnlyList<(string Name, string Path)> files)
@@ -255,9 +283,20 @@ internal sealed class RecyclePurge(
         return false;
     }
 
-    /// <summary>Files, then directories, then the tree itself.</summary>
+    private async Task<bool> RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path, int width) =>
+        await EmptyAsync(above, tree, path, width)
+        && await WithOwnIdAsync(call => RemoveEmptyAsync(above, tree, path, call));
+
+    private async Task<bool> RemoveEmptyAsync(
+        DirectoryRecord above,
+        ChildEntry tree,
+        string path,
+        DirectoryProtocol.Call call
+    ) => Note(await RemoveDirectoryAsync(path, above, tree, call) is { Why: not Errno.NoEntry } left ? left : null);
+
+    /// <summary>Removes the files, then the directories.</summary>
     /// <param name="width">So many of its directories are removed at once.</param>
-    private async Task<bool> RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
+    private async Task<bool> EmptyAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
     {
         Learn(above.Id, tree);
         var isEmpty = true;
@@ -275,12 +314,6 @@ internal sealed class RecyclePurge(
                 ).Contains(false);
         }
 
-        return isEmpty
-            && Note(
-                await WithOwnIdAsync(call => RemoveDirectoryAsync(path, above, tree, call))
-                    is { Why: not Errno.NoEntry } left
-                    ? left
-                    : null
-            );
+        return isEmpty;
     }
 }

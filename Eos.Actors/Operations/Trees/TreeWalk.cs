@@ -153,6 +153,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         ReadAhead();
         var reply = await _reads[node.Id];
         _reads.Remove(node.Id);
+        context.NoteProgress();
         if (reply is DirectoryProtocol.Page { Self: var record })
             await LearnAsync(record);
         switch (reply)

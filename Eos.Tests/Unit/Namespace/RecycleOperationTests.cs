@@ -190,6 +190,26 @@ public partial class RecycleOperationTests
         Assert.Empty(Listed());
     }
 
+    [Theory]
+    [InlineData("/eos/dev/d/t", "1 bulk deletions and 0")]
+    [InlineData("/eos/dev/d/t/u/f", "0 bulk deletions and 1")]
+    public void A_purge_by_key_that_is_cut_short_anywhere_succeeds_when_retried(string path, string counts)
+    {
+        for (var (messages, isCut) = (0, true); isCut; messages++)
+        {
+            _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/t/u", true, null), 3);
+            _eos.Put("/eos/dev/d/t/u/f", 3, 1);
+            _eos.Do(h => new RemoveTree(h, path), 3);
+            var key = Assert.Single(Listed())["restore-key"];
+            var purge = With(_eos.Head(3), "purge", "key", key);
+            isCut = _eos.DoUntil(purge, messages) is null;
+            if (_eos.Do(purge) is Unknown)
+                _eos.Heal(); // A sub-directory that was left sealed answers after its timeout.
+            Assert.Contains(counts, Assert.Single(Assert.IsType<Report>(_eos.Do(purge)).Lines));
+            Assert.Equal(Errno.NoEntry, _eos.Refusal(h => With(h, "purge", "key", key), 3));
+        }
+    }
+
     [Fact]
     public void A_tree_lies_in_the_bin_as_one_thing_and_comes_back_whole()
     {
