@@ -57,6 +57,12 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             ? new Refusal(Errno.CrossDevice, $"{from}: would cross the border of a tree: copy it instead")
             : null;
 
+    /// <summary>A mount does not follow a file that has become a version, or has gone to the recycle bin.</summary>
+    private protected bool IsRemovedForMounts(EosPath path) =>
+        path.Role.IsFileHistory()
+        || path.Role.IsObjectHistory()
+        || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
+
     /// <summary>An earlier version of a key also needs the permission to read the current one.</summary>
     private protected async Task<Refusal?> CheckReadAsync(DirectoryProtocol.Found found)
     {

@@ -16,7 +16,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        if (EntryNumber.IsOne(request.Path) && IsRemoved(path))
+        if (EntryNumber.IsOne(request.Path) && IsRemovedForMounts(path))
             return Refuse(Errno.NoEntry, $"{request.Path}: it was removed or replaced");
 
         var (found, end) = await FindAsync(path);
@@ -60,9 +60,6 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         Refusal? Check(Rights right, Intent intent) =>
             needs.HasFlag(right) ? AccessRules.Check(Caller, directory, intent, file) : null;
     }
-
-    private bool IsRemoved(EosPath path) =>
-        path.Role.IsFileHistory() || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 }
 
 /// <summary>`lstat` and `access`.</summary>

@@ -141,14 +141,7 @@ internal sealed class TicketOperation(
             end is null
             && await LookAtAsync(path) is ((var real, { Entry: FileEntry entry } found), null)
             && entry.File.Id == id
-            ? new(real, real, found)
-            {
-                HasMoved = true,
-                IsRemoved =
-                    real.Role.IsFileHistory()
-                    || real.Role.IsObjectHistory()
-                    || RecycleBin.IsInside(real, RecycleBin.Root(Facts.Settings.Instance)),
-            }
+            ? new(real, real, found) { HasMoved = true, IsRemoved = IsRemovedForMounts(real) }
             : null;
     }
 

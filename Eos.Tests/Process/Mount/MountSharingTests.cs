@@ -17,6 +17,21 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             """
         );
 
+    [FuseFact("curl")]
+    public Task Writes_to_an_open_file_that_has_become_an_S3_version_are_discarded() =>
+        eos.RunAsync(
+            """
+            key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:)
+            eos ln /eos/dev/s3/kept $E
+            curl -fsS --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 -u $key -H x-amz-content-sha256:UNSIGNED-PAYLOAD \
+                -X PUT --data-binary '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>' \
+                "$(eos status | grep -oPm1 ' s3=\K\S+')/kept?versioning="
+            seq 50000 > $A/f; exec 3<> $A/f; echo new | eos cp -s - $E/f
+            read -r first <&3; is 1 "$first"; echo mine | dd conv=fsync status=none >&3; exec 3>&-
+            is new "$(eos cat $E/f)"
+            """
+        );
+
     [FuseFact("python3")]
     public Task A_new_file_stays_usable_when_another_mount_removes_it() => eos.RunAsync($"{Calls} emptied");
 
