@@ -80,6 +80,9 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var at = PathOf(file.Name);
+        if (!EntryRoles.OfName(file.Name).IsListed()) // An upload would accept some of these, and hide the file.
+            throw new EosException(Errno.Invalid, $"{at}: left out, because its name is reserved");
+
         var ofObject = (bytes as IObjectStream)?.Attributes ?? NoOptions;
         var options = new PutOptions(file.Size)
         {

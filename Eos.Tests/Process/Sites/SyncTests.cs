@@ -74,6 +74,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "4007 4002" "$(stat -c '%u %g' $A/private)"; fails denied as 4005 cat $A/private
             eos attr set 'sys.acl=u:4005:!r' $E/d
             fails '--widen copies it' eos sync $E back; test ! -e back/d; eos sync $E back --widen; test -e back/d/f
+            echo text > 'in/.sys.a#.z'; fails 'name is reserved' eos sync in $E/own
             echo 'user ann 5' > map; fails 'line 1' eos sync in $E --map map; fails 'must be local' eos sync in out
             """
         );
