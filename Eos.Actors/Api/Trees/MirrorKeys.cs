@@ -17,6 +17,9 @@ internal static class MirrorKeys
     public static string Of(DirectoryRecord directory, string store) =>
         directory.Mirrored.Length > 0 ? directory.Mirrored : Digest($"{store} {directory.Id}");
 
+    /// <summary>The file was written at this site.</summary>
+    public static bool IsOriginal(FileRecord file) => Of(file) == OwnKey(file);
+
     public static FileRecord AsCopyOf(this FileRecord file, string key) =>
         file with
         {

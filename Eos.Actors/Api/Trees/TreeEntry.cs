@@ -24,6 +24,7 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
             w.UInt(7, v.Special.Type);
             w.UInt(8, v.Special.Device);
             w.Flag(9, v.IsShared);
+            w.Flag(10, v.IsAway);
         },
         r => new TreeEntry(r.Text(1), r.Flag(2), r.UInt(3), r.Part(4, FileImport.Codec))
         {
@@ -31,6 +32,7 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
             Link = r.Text(6),
             Special = new(r.UInt32(7), r.UInt32(8)),
             IsShared = r.Flag(9),
+            IsAway = r.Flag(10),
         }
     );
 
@@ -43,6 +45,9 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
 
     /// <summary>The file has several names.</summary>
     public bool IsShared { get; init; }
+
+    /// <summary>The name is a hard link to a file in another directory, which decides who may read it.</summary>
+    public bool IsAway { get; init; }
 
     public string Key => Properties.MirrorKey;
 

@@ -84,6 +84,15 @@ internal sealed class SharedFiles(DirectorySession session)
         return home?.Directory != directory;
     }
 
+    /// <summary>Makes the directory of a hard link the home of its file.</summary>
+    /// <returns>False: the name is no hard link, or the file was there already.</returns>
+    public async Task<bool> MoveHomeAsync(DirectoryId directory, string name) =>
+        await session.AskAsync(session.Lookup(directory, name))
+            is DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } }
+        && await FindAsync(directory, link.Link) is { } home
+        && home.Directory != directory
+        && await MoveAsync(home, new(directory, name));
+
     /// <summary>Empties a directory that has nothing but files whose names lie elsewhere.</summary>
     /// <returns>False: it has something else.</returns>
     public async Task<bool> VacateAsync(DirectoryId directory)

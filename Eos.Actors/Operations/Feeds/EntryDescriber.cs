@@ -98,7 +98,12 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         {
             null => new(null),
             FileEntry { File: { IsHardLink: false } file } => new(
-                TreeEntry.Of(entry.Name, file, SharedNames.CountIn(file) > 1)
+                TreeEntry.Of(entry.Name, file, SharedNames.CountIn(file) > 1) with
+                {
+                    IsAway =
+                        entry is FileEntry { File: { IsHardLink: true } link }
+                        && (await Shared.FindAsync(directory, link.Link))?.Directory != directory,
+                }
             ),
             _ => new(null, Errno.TryAgain, $"the file of the hard link '{entry.Name}' is not found"),
         };

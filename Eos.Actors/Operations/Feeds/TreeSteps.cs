@@ -160,6 +160,29 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
         && await TryMoveAsync(new(spot.Directory, spot.Name), key, to) is not null;
 
+    /// <inheritdoc cref="SharedFiles.MoveHomeAsync"/>
+    public Task<bool> MoveHomeAsync(TreeName link) => Shared.MoveHomeAsync(link.Directory, link.Name);
+
+    /// <summary>Puts a delete marker on an S3 version that was written at this site, so that it keeps its id.</summary>
+    /// <returns>False: the name has no such version.</returns>
+    public async Task<bool> KeepVersionAsync(TreeName at)
+    {
+        if (
+            !EntryRoles.OfName(at.Name).HasKey()
+            || await AskAsync(Lookup(at.Directory, at.Name))
+                is not DirectoryProtocol.Found { Entry: FileEntry { File: { IsLink: false } file } }
+            || file.IsNullVersion()
+            || !MirrorKeys.IsOriginal(file)
+        )
+            return false;
+
+        var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        var change = new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Expects = file.Open };
+        var key = EntryRoles.VisibleName(at.Name);
+        await ChangeAsync(call => new KeyCommands.AlterKey(at.Directory, call, key, change, marker));
+        return true;
+    }
+
     /// <summary>Its new name begins with its key, by which it is found again, and with the time.</summary>
     public async Task<bool> SetAsideAsync(TreeName from, TreeEntry entry, DirectoryId aside, string path)
     {

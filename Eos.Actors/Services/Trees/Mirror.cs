@@ -176,6 +176,12 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
             (changes, isStale) = (await Source.ReadChangesAsync("", cancel), true);
         }
 
+        if (changes.Term < tree.Term)
+            throw new EosException(
+                Errno.Stale,
+                "the other site has not taken over from this one, so this copy may be the newer one: "
+                    + "run 'eos mirror promote --force' at one of them"
+            );
         var source = $"{changes.Store} {changes.Tree}";
         if (Status.Source.Length > 0 && Status.Source != source)
             throw new EosException(

@@ -37,6 +37,9 @@ internal sealed record MirrorFiles(
 
     public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel, bool isDuplicate = false)
     {
+        if (await KeepVersionAsync(at, entry, cancel))
+            return;
+
         var isConflict = Progress.IsReconciling && !isDuplicate;
         await Parts.RunAsync(
             async steps =>
@@ -58,7 +61,8 @@ internal sealed record MirrorFiles(
             cancel
         );
 
-    public async Task ApplyAsync(MirrorJob job, CancellationToken cancel)
+    /// <param name="mayWait">A hard link fails for now if its file is not here, and is retried after the walk.</param>
+    public async Task ApplyAsync(MirrorJob job, bool mayWait, CancellationToken cancel)
     {
         var wanted = job.Wanted!;
         if (!wanted.IsShared)
@@ -71,10 +75,14 @@ internal sealed record MirrorFiles(
         await turn.WaitAsync(cancel);
         try
         {
-            await PlaceAsync(
-                await TryLinkAsync(job, cancel) is { } linked ? job with { Existing = linked } : job,
-                cancel
-            );
+            if (await TryLinkAsync(job, cancel) is { } linked)
+                job = job with { Existing = linked };
+            if (job.Differs && wanted.IsAway && mayWait && Progress.HasRoomForFailures)
+                throw new EosException(Errno.TryAgain, "the hard link waits for its file");
+
+            await PlaceAsync(job, cancel);
+            if (!wanted.IsAway)
+                await Parts.RunAsync(steps => steps.MoveHomeAsync(job.At), cancel);
             await Progress.NoteLinkAsync(wanted.Key, job.At);
         }
         finally
@@ -84,6 +92,12 @@ internal sealed record MirrorFiles(
     }
 
     private static string PathOf(TreeName name) => $"cid:{name.Directory.Value}/{name.Name}";
+
+    /// <summary>A failback reports such a version as a conflict instead.</summary>
+    private async Task<bool> KeepVersionAsync(TreeName at, TreeEntry entry, CancellationToken cancel) =>
+        entry.Properties.Attributes.ContainsKey(ObjectAttributes.Versioned)
+        && !Progress.IsReconciling
+        && await Parts.RunAsync(steps => steps.KeepVersionAsync(at), cancel);
 
     /// <summary>A file that has the name stays until its successor is whole.</summary>
     private async Task PlaceAsync(MirrorJob job, CancellationToken cancel)
@@ -104,6 +118,8 @@ internal sealed record MirrorFiles(
         if (!isStaged)
             return;
 
+        if (job.Existing is not null && await KeepVersionAsync(job.At, job.Existing, cancel))
+            job = job with { Existing = null };
         await Parts.RunAsync(
             steps => job.Existing is null ? steps.MoveAsync(at, job.At) : steps.ExchangeAsync(at, wanted.Name),
             cancel

@@ -174,29 +174,32 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
                 cleared[index] = job with { Existing = null };
         });
 
-        // Names that a file with hard links has already come before its new ones.
+        // Names that a file with hard links has already come before its new ones, and those outside its home last.
         var kinds = cleared
             .OfType<MirrorJob>()
             .ToLookup(job =>
                 job.Wanted is { IsDirectory: true } && job.Source.Name.Length > 0 ? 2
+                : job is { Differs: true, Wanted.IsAway: true } ? 3
                 : job.Differs ? 1
                 : 0
             );
-        foreach (var some in (IEnumerable<MirrorJob>[])[kinds[0], kinds[1]])
-            await EachAsync(some, _transfers, job =>
-                TryAsync(job.Source, job.Target, () => ApplyToFileOrSelfAsync(job))
-            );
+        await ApplyToFilesAsync(kinds[0]);
+        await ApplyToFilesAsync(kinds[1]);
         await EachAsync(kinds[2], _walks, job =>
             TryAsync(job.Source, job.Target, () => ApplyToDirectoryAsync(job, isInKnown))
         );
+        await ApplyToFilesAsync(kinds[3]);
     }
+
+    private Task ApplyToFilesAsync(IEnumerable<MirrorJob> jobs) =>
+        EachAsync(jobs, _transfers, job => TryAsync(job.Source, job.Target, () => ApplyToFileOrSelfAsync(job)));
 
     private static bool IsEqual(MirrorJob job) => !job.Differs && job.Existing?.HasPropertiesOf(job.Wanted!) != false;
 
     private Task ApplyToFileOrSelfAsync(MirrorJob job) =>
         job.Wanted is not { } wanted || (IsEqual(job) && !wanted.IsShared) ? Task.CompletedTask
         : wanted.IsDirectory ? Parts.RunAsync(steps => steps.CopyAsync(job.Target, wanted), cancel)
-        : files.ApplyAsync(job, cancel);
+        : files.ApplyAsync(job, mayWait: isWalk, cancel);
 
     private async Task ApplyToDirectoryAsync(MirrorJob job, bool isInKnown)
     {

@@ -22,6 +22,8 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
 
     public ICollection<TreeName> Failures => _failures.Keys;
 
+    public bool HasRoomForFailures => _failures.Count < MaxFailures / 2;
+
     /// <summary>What is here and not at the source may be the only copy.</summary>
     public bool IsReconciling => Status.CompleteWalk < Status.FirstWalk;
 

@@ -88,6 +88,38 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             """
         );
 
+    [FuseFact("curl")]
+    public Task A_mirror_widens_no_hard_link_and_a_failover_loses_no_version() =>
+        eos.RunAsync(
+            $$"""
+            {{Functions}}
+            key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:); s3=$(port s3)
+            s3() { curl -fsS --aws-sigv4 aws:amz:us-east-1:s3 -u $key -H x-amz-content-sha256:UNSIGNED-PAYLOAD \
+                "${@:2}" "$s3/$1"; }
+            put() { s3 $1 -X PUT --data-binary "$2" -D - | grep -oiP 'x-amz-version-id: \K[^\r]+'; }
+            link() { eos token --tree --owner root --path $E/$3/ --expires 1d > token
+                eos mirror $1 $E/$2 --from http://$(port http) $E/$3 --token-file token; }
+            shows() { eos mirror status $E/$1 -m | grep "$2"; }
+            mkdir -p $A/t/{kept,z/private}; echo secret > $A/t/z/private/f; chmod 700 $A/t/z/private
+            ln $A/t/z/private/f $A/t/link; eos ln /eos/dev/s3/first $E/t/kept; eos tree add $E/t
+            s3 'first?versioning=' -X PUT --data-binary \
+                '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+            replaced=$(put first/replaced one); removed=$(put first/removed two)
+
+            link add copy t; soon shows copy state=in-sync; is secret "$(eos cat $E/copy/link)"
+            for top in t copy; do fails errc=13 eos -r 4001 4001 cat $E/$top/link; done
+
+            eos mirror demote $E/t; eos mirror promote $E/copy; link follow t copy; soon shows t state=in-sync
+            echo new | eos cp -s - $E/copy/kept/replaced; eos rm $E/copy/kept/removed
+            soon grep -q new $B/t/kept/replaced; soon test ! -e $B/t/kept/removed
+            is "one two" "$(s3 "first/replaced?versionId=$replaced") $(s3 "first/removed?versionId=$removed")"
+
+            eos mirror pause $E/t; soon shows t state=paused; sleep 2; echo latest | eos cp -s - $E/copy/latest
+            eos mirror demote $E/copy; eos mirror follow $E/copy; soon shows copy 'has.*not.*taken.*over'
+            is latest "$(eos cat $E/copy/latest)"; eos mirror rm $E/copy; eos mirror rm $E/t
+            """
+        );
+
     [FuseFact("curl", "python3")]
     public Task A_bucket_notifies_its_webhook_at_least_once_and_fails_no_rename() =>
         eos.RunAsync(

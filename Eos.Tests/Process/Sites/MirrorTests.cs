@@ -69,9 +69,9 @@ public sealed class MirrorTests : IAsyncLifetime
             mkdir flood; (cd flood; seq 1100 | xargs touch); a sync flood $A/flood
             a rm -r -F --no-confirmation $A/flood
             put a $A/last text; soon has errc=116 a changes $A --since $cursor
-            # The walk meets the new link before the file's first name, and downloads it once more.
+            # The walk meets the new link before the file's first name.
             ln m/back/d/e/later m/linked
-            b mirror resume $B; same; is $((files + 2)) "$(field b files)"
+            b mirror resume $B; same; is $((files + 1)) "$(field b files)"
             a mv $A/linked $A/renamed; a rm $A/back/d/f; same; is linked "$(b -r 4001 4002 cat $B/back/d/e/hard)"
             """
         );
