@@ -22,7 +22,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         eos.RunAsync(
             """
             key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:)
-            eos ln /eos/dev/s3/kept $E
+            eos mkdir -p /eos/dev/s3; eos ln /eos/dev/s3/kept $E
             curl -fsS --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 -u $key -H x-amz-content-sha256:UNSIGNED-PAYLOAD \
                 -X PUT --data-binary '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>' \
                 "$(eos status | grep -oPm1 ' s3=\K\S+')/kept?versioning="

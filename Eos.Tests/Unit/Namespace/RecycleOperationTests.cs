@@ -203,8 +203,8 @@ public partial class RecycleOperationTests
             var key = Assert.Single(Listed())["restore-key"];
             var purge = With(_eos.Head(3), "purge", "key", key);
             isCut = _eos.DoUntil(purge, messages) is null;
-            if (_eos.Do(purge) is Unknown)
-                _eos.Heal(); // A sub-directory that was left sealed answers after its timeout.
+            for (var retries = 0; retries < 2 && _eos.Do(purge) is Unknown; retries++)
+                _eos.Now += TimeSpan.FromSeconds(10); // A retry after its timeout unseals a sub-directory.
             Assert.Contains(counts, Assert.Single(Assert.IsType<Report>(_eos.Do(purge)).Lines));
             Assert.Equal(Errno.NoEntry, _eos.Refusal(h => With(h, "purge", "key", key), 3));
         }
