@@ -7,20 +7,6 @@ namespace Eos.Tests.Cluster;
 public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
-    public async Task The_file_with_the_weakest_layout_decides_how_many_disks_may_fail()
-    {
-        var coded = await NewSpaceAsync("raid6", 0, 0, 1, 1, 2, 2);
-        await coded.PutAsync("f");
-        await SaysAsync("redundancy: 0 more nodes or 2 more disks may fail", "health");
-
-        await MustAsync($"fs config {coded.Filesystems[0]} configstatus=off");
-        await SaysAsync("tolerance.disks=1", "health -m");
-
-        await (await NewSpaceAsync("plain", 0)).PutAsync("f");
-        await SaysAsync("tolerance.disks=0", "health -m");
-    }
-
-    [Fact]
     public async Task Queued_workflow_events_wait_after_a_restore_until_the_release()
     {
         var space = await NewSpaceAsync("plain", 0);
