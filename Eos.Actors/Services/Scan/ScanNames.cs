@@ -11,12 +11,15 @@ namespace Eos.Services;
 /// <summary>What a scanner asks of the namespace. Failures are <see cref="EosException"/>.</summary>
 internal interface IScanNames
 {
-    /// <summary>The next files that the index has on the filesystem, in order; none: there are no more.</summary>
-    Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max);
+    /// <summary>The next files that the index has on the filesystem, in order.</summary>
+    Task<ScanPage> ListAsync(FileId after, int max);
 
     /// <summary>Those of at most <see cref="LookupFiles.Max"/> files that the directory has.</summary>
     Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files);
 }
+
+/// <param name="HasMore">The index had further files when these were read.</param>
+internal sealed record ScanPage(ImmutableArray<(FileId File, DirectoryId Directory)> Rows, bool HasMore);
 
 internal sealed class ScanNames(IndexReader rows, IActorRef directories, FsId fs) : IScanNames
 {
@@ -24,12 +27,19 @@ internal sealed class ScanNames(IndexReader rows, IActorRef directories, FsId fs
 
     private readonly OpSource _ops = OpSource.Fresh();
 
-    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max)
+    public async Task<ScanPage> ListAsync(FileId after, int max)
     {
         var from = NamespaceIndex.Key(fs, after);
         var scan = new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), from, max);
         return await rows.ReadAsync(scan, Timeout) is IndexRows page
-            ? [.. page.Rows.Select(r => (NamespaceIndex.FileOf(r.Key.Span), NamespaceIndex.DirectoryOf(r.Value.Span)))]
+            ? new ScanPage(
+                [
+                    .. page.Rows.Select(r =>
+                        (NamespaceIndex.FileOf(r.Key.Span), NamespaceIndex.DirectoryOf(r.Value.Span))
+                    ),
+                ],
+                page.More
+            )
             : throw new EosException(Errno.TryAgain, "the group does not answer");
     }
 

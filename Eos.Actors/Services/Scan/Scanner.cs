@@ -120,7 +120,7 @@ internal sealed class Scanner(
     {
         // a disk of ordinary files would leave most rows of a long page
         var max = Math.Clamp(2 * _lastPages.GetValueOrDefault(kind, PageItems), PageFiles, PageItems);
-        var page = await names.ListAsync(after, kind >= ScanKind.Replicas ? max : PageFiles);
+        var (page, hasMore) = await names.ListAsync(after, kind >= ScanKind.Replicas ? max : PageFiles);
         if (page.IsEmpty)
             return null;
 
@@ -138,7 +138,9 @@ internal sealed class Scanner(
             await PacerOf(kind, rate).WentAsync(done.Count - bad, cancel);
         if (kind == ScanKind.Names && bad > 0 && !_plan!.IsRunning(ScanKind.Versions))
             _plan = _plan.Begin(ScanKind.Versions, clock.Now);
-        return end;
+
+        // To wait for an empty page would follow new files for as long as users create them.
+        return hasMore || done.Count < page.Length ? end : null;
     }
 
     /// <summary>Reads items in the order of their bytes, with one pause for each read.</summary>

@@ -31,7 +31,7 @@ internal sealed class SimScanner : IScanNames
 
     public void Start() => _world.Loop.After(Tick, () => _world.Loop.Start(StepAsync));
 
-    public async Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max)
+    public async Task<ScanPage> ListAsync(FileId after, int max)
     {
         var rows = _world.ReadRows(NamespaceIndex.Replicas, NamespaceIndex.Key(_fs.Id));
         await CrossAsync();
@@ -40,7 +40,7 @@ internal sealed class SimScanner : IScanNames
             let file = NamespaceIndex.FileOf(row.Key.Span)
             where file.Value > after.Value
             select (file, NamespaceIndex.DirectoryOf(row.Value.Span));
-        return [.. later.Take(max)];
+        return new([.. later.Take(max)], later.Skip(max).Any());
     }
 
     public async Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)

@@ -28,6 +28,9 @@ public sealed class ScannerTests : IScanNames, IDisposable
     private readonly PackedDisk _disk;
     private int _messages;
 
+    /// <summary>One file is uploaded before each of so many listings.</summary>
+    private int _uploadsLeft;
+
     public ScannerTests()
     {
         var folder = new FolderDisk(_folder.Path) { Volume = _volume };
@@ -90,11 +93,26 @@ public sealed class ScannerTests : IScanNames, IDisposable
         Assert.InRange(_messages, 1, 40);
     }
 
-    public Task<ImmutableArray<(FileId File, DirectoryId Directory)>> ListAsync(FileId after, int max)
+    [Fact]
+    public async Task A_pass_ends_while_users_go_on_creating_files()
+    {
+        await StoreAsync(Enumerable.Range(1, Files + 100));
+        _disk.Delete([new FileId(Files + 100)]);
+        _uploadsLeft = 50;
+
+        await ScanAsync();
+
+        Assert.Equal(Files + 100ul, Assert.Single(_found).Key);
+        Assert.InRange(_uploadsLeft, 45, 50);
+    }
+
+    async Task<ScanPage> IScanNames.ListAsync(FileId after, int max)
     {
         _messages++;
-        var rows = _files.Keys.Where(file => file > after.Value).Take(max);
-        return Task.FromResult(rows.Select(file => (new FileId(file), Parent)).ToImmutableArray());
+        if (_uploadsLeft-- > 0)
+            await StoreAsync([_files.Count + 1]);
+        var rows = _files.Keys.Where(file => file > after.Value).ToList();
+        return new([.. rows.Take(max).Select(file => (new FileId(file), Parent))], rows.Count > max);
     }
 
     public Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)
