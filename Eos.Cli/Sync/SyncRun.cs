@@ -164,13 +164,13 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     /// <returns>Null: a dry run has not created it.</returns>
     private async Task<SyncEntry?> PrepareAsync(Pair pair, CancellationToken cancel)
     {
-        if (pair.Existing is null)
-            report.Note(SyncAction.Create, pair.Path, 0);
-        if (options.IsDryRun || pair.Existing is not null)
+        if (pair.Existing is not null)
             return pair.Existing;
         await pair.Unlock.Value;
-        await pair.Target!.CreateAsync(FindWanted(pair, null), cancel);
-        return await DescribeAsync(pair, cancel);
+        if (!options.IsDryRun)
+            await pair.Target!.CreateAsync(FindWanted(pair, null), cancel);
+        report.Note(SyncAction.Create, pair.Path, 0);
+        return options.IsDryRun ? null : await DescribeAsync(pair, cancel);
     }
 
     /// <summary>Lets an ordinary user change the names in a directory whose mode forbids it.</summary>
@@ -322,19 +322,33 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         await pair.Target!.DescribeAsync(pair.Name, cancel)
         ?? throw new EosException(Errno.NoEntry, $"{pair.Path}: was removed meanwhile");
 
-    private async Task RemoveAsync(ISyncDirectory directory, SyncEntry entry, CancellationToken cancel)
+    /// <returns>False: a directory stays, because it holds hidden entries such as earlier S3 versions.</returns>
+    private async Task<bool> RemoveAsync(ISyncDirectory directory, SyncEntry entry, CancellationToken cancel)
     {
+        var staying = 0;
         if (IsDirectory(entry))
         {
             await UnlockAsync(directory, entry, cancel);
             using var below = directory.Open(entry);
             foreach (var one in await below.ListAsync(cancel))
-                await RemoveAsync(below, one, cancel);
+                staying += await RemoveAsync(below, one, cancel) ? 0 : 1;
         }
 
-        if (!options.IsDryRun)
-            await directory.RemoveAsync(entry, cancel);
+        try
+        {
+            if (!options.IsDryRun)
+                await directory.RemoveAsync(entry, cancel);
+        }
+        catch (EosException refusal) when (refusal.Why == Errno.NotEmpty && IsDirectory(entry))
+        {
+            using var below = directory.Open(entry);
+            if ((await below.ListAsync(cancel)).Count > staying)
+                throw;
+            return false;
+        }
+
         report.Note(SyncAction.Remove, directory.PathOf(entry.Name), 0);
+        return true;
     }
 
     /// <summary>One name in the source and in the target.</summary>

@@ -121,6 +121,11 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             heads() { s3 $1/f -I | grep -i '^etag\|^x-amz-meta\|^content-type' | sort; }
             is "$(heads old)" "$(heads new)"; heads new | grep red; s3 'new/f?tagging=' | grep '<Value>v<'
 
+            s3 'new?versioning=' -X PUT -d '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+            s3 new/gone/below/f -T small; eos sync s3://old /eos/dev/s3/new --delete | grep ' 1 removed, .* 0 failed'
+            eos sync s3://old /eos/dev/s3/new --delete | grep ' 0 removed, .* 0 failed'
+            s3 'new?prefix=gone&versions=' | grep '<DeleteMarker>'
+
             s3 old/f -X DELETE; s3 old/d -T small; fails 'a folder has its name' eos sync s3://old $E/t --delete
             test ! -e $A/t/f; cmp large $A/t/d/large
             fails 'no key has this prefix' eos sync s3://old/none $E/t --delete
