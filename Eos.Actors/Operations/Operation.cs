@@ -57,8 +57,8 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             ? new Refusal(Errno.CrossDevice, $"{from}: would cross the border of a tree: copy it instead")
             : null;
 
-    /// <summary>A mount does not follow a file that has become a version, or has gone to the recycle bin.</summary>
-    private protected bool IsRemovedForMounts(EosPath path) =>
+    /// <summary>An open file is not followed once it has become a version, or has gone to the recycle bin.</summary>
+    private protected bool IsRemovedForHolders(EosPath path) =>
         path.Role.IsFileHistory()
         || path.Role.IsObjectHistory()
         || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));

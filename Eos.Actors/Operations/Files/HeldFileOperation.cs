@@ -28,7 +28,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
     {
         if (await TryAsync(Named) is { } answer)
             return answer;
-        if (await FindPathAsync(file) is not { } moved || IsRemoved(moved))
+        if (await FindPathAsync(file) is not { } moved || IsRemovedForHolders(moved))
             return null;
         return await TryAsync(moved) ?? new Unknown(Op, $"{Named}: it is being renamed");
 
@@ -48,10 +48,6 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
         );
 
     protected Head Head { get; } = head;
-
-    /// <summary>A version, or in a recycle bin: those keep the bytes that they had.</summary>
-    private bool IsRemoved(EosPath path) =>
-        path.Role.IsFileHistory() || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 
     private async Task<EosPath?> FindPathAsync(FileId file) =>
         await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { Name.Length: > 0 } spot

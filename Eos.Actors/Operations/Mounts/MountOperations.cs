@@ -16,7 +16,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        if (EntryNumber.IsOne(request.Path) && IsRemovedForMounts(path))
+        if (EntryNumber.IsOne(request.Path) && IsRemovedForHolders(path))
             return Refuse(Errno.NoEntry, $"{request.Path}: it was removed or replaced");
 
         var (found, end) = await FindAsync(path);

@@ -141,7 +141,7 @@ internal sealed class TicketOperation(
             end is null
             && await LookAtAsync(path) is ((var real, { Entry: FileEntry entry } found), null)
             && entry.File.Id == id
-            ? new(real, real, found) { HasMoved = true, IsRemoved = IsRemovedForMounts(real) }
+            ? new(real, real, found) { HasMoved = true, IsRemoved = IsRemovedForHolders(real) }
             : null;
     }
 
