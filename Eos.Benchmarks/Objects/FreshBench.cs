@@ -5,6 +5,8 @@ namespace Eos.Benchmarks;
 /// <summary>Objects of 4 KiB by HTTP on servers that are started anew for each round; medians of five.</summary>
 public sealed class FreshBench : IBenchmark
 {
+    private const string Profiling = "DOTNET_TieredPGO";
+
     private static readonly int[] Clients = [1, 16, 64];
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
 
@@ -16,6 +18,8 @@ public sealed class FreshBench : IBenchmark
     public async Task Run(string[] args)
     {
         var time = TimeSpan.FromSeconds(args is [var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 2);
+        if (Environment.GetEnvironmentVariable(Profiling) is null)
+            Environment.SetEnvironmentVariable(Profiling, "0"); // as `eos up` does
         var rates = new List<(string Line, string System, double Rate)>();
         for (var round = 0; round < Report.Rounds; round++)
         {

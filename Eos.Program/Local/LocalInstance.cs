@@ -190,7 +190,11 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     private async Task StartAsync(LocalNode node)
     {
         File.Delete(node.Of(StatusLine.FileName));
-        using var process = Process.Start("/bin/sh", ["-c", Detached, "sh", node.Log, .. server, .. OptionsOf(node)]);
+        var start = new ProcessStartInfo("/bin/sh", ["-c", Detached, "sh", node.Log, .. server, .. OptionsOf(node)]);
+
+        // Profiling compiles each hot method twice, which pays off only in a node that runs for long.
+        start.Environment.TryAdd("DOTNET_TieredPGO", "0");
+        using var process = Process.Start(start)!;
         await File.WriteAllTextAsync(node.Of(FolderFiles.ProcessFile), $"{process.Id}\n");
         while (node.Pid is null && !process.HasExited)
             await Task.Delay(Look);
