@@ -28,6 +28,8 @@ internal static class FeedProtocol
             w.Text(8, v.From);
             w.UInt(9, v.Generation);
             w.Text(10, v.ETag);
+            w.UInt(11, (ulong)v.Effect);
+            w.Text(12, v.Version);
         },
         r => new TreeChange(
             r.Text(1),
@@ -42,6 +44,8 @@ internal static class FeedProtocol
             From = r.Text(8),
             Generation = r.UInt32(9),
             ETag = r.Text(10),
+            Effect = (KeyEffect)r.UInt(11),
+            Version = r.Text(12),
         }
     );
 

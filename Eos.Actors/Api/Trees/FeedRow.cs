@@ -18,6 +18,21 @@ internal readonly record struct TreeName(DirectoryId Directory, string Name)
     );
 }
 
+/// <summary>What a change means to S3, where its <see cref="ChangeKind"/> does not say it.</summary>
+internal enum KeyEffect
+{
+    AsKindSays = 0,
+
+    /// <summary>The entry is a symbolic link or a special file.</summary>
+    NoObject = 1,
+
+    /// <summary>A delete marker hides the key.</summary>
+    Marked = 2,
+
+    /// <summary>The latest version was deleted, so an earlier one is current again.</summary>
+    Reverted = 3,
+}
+
 /// <summary>A change as the feed stores it.</summary>
 /// <param name="At">Of a rename: the new name.</param>
 internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, ulong Id, Instant Time)
@@ -38,6 +53,8 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
             w.Text(9, v.ETag);
             w.Flag(10, v.IsSecondHalf);
             w.UInts(11, v.Links);
+            w.UInt(12, (ulong)v.Effect);
+            w.Text(13, v.Version);
         },
         r => new FeedRow((ChangeKind)r.UInt(1), r.Part(2, TreeName.Codec), r.Flag(3), r.UInt(4), r.At(5))
         {
@@ -47,6 +64,8 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
             ETag = r.Text(9),
             IsSecondHalf = r.Flag(10),
             Links = r.UInts(11),
+            Effect = (KeyEffect)r.UInt(12),
+            Version = r.Text(13),
         }
     );
 
@@ -58,6 +77,11 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
     public TreeName? From { get; init; }
 
     public string ETag { get; init; } = "";
+
+    public KeyEffect Effect { get; init; }
+
+    /// <summary>The S3 version that was added or deleted. Empty: it has no id.</summary>
+    public string Version { get; init; } = "";
 
     /// <summary>
     /// The entry has come from another directory, whose row says so too if it lies in the same tree.

@@ -47,6 +47,10 @@ public sealed record TreeChange(
 
     /// <summary>Empty: S3 has not stored the file.</summary>
     internal string ETag { get; init; } = "";
+
+    internal KeyEffect Effect { get; init; }
+
+    internal string Version { get; init; } = "";
 }
 
 /// <summary>Holds the changes that follow a cursor, in the order of their commits.</summary>

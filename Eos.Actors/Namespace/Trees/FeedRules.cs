@@ -39,7 +39,7 @@ internal static class FeedRules
             .. shared.Select(OfLinksElsewhere),
             OfSelf(),
         ];
-        return [.. rows.OfType<FeedRow>()];
+        return [.. rows.OfType<FeedRow>().Select(row => WithHistory(row, before, decision))];
 
         FeedRow? OfLeaving(string name, DirectoryEntry? old, DirectoryEntry? entry)
         {
@@ -143,6 +143,28 @@ internal static class FeedRules
         }
     }
 
+    /// <summary>A request of S3 changes one key, so a delete marker or a deleted version belongs to its row.</summary>
+    private static FeedRow WithHistory(FeedRow row, DirectoryState before, Decision decision)
+    {
+        if (
+            row.Kind == ChangeKind.Removed
+            && decision.Events.OfType<FileMade>().FirstOrDefault(made => made.File.IsDeleteMarker()) is { } marker
+        )
+            return row with { Effect = KeyEffect.Marked, Version = VersionOf(marker.File) };
+        return
+            decision.Events is [FileRemoved removed, EntryRenamed earlier]
+            && EntryRoles.OfName(earlier.From) == EntryRole.ObjectVersion
+            && before.Entries.Find(removed.Name) is FileEntry latest
+            ? row with
+            {
+                Effect = KeyEffect.Reverted,
+                Version = VersionOf(latest.File),
+            }
+            : row;
+    }
+
+    private static string VersionOf(FileRecord file) => file.IsNullVersion() ? "" : file.VersionId();
+
     private static bool HasTaken((string Name, DirectoryEntry? Old, DirectoryEntry? New) other, DirectoryEntry entry) =>
         other.New is { } taken && IsSame(taken, entry) && !(other.Old is { } had && IsSame(had, entry));
 
@@ -193,6 +215,8 @@ internal static class FeedRules
                 Size = file.Content.Size,
                 Generation = file.Content.Generation,
                 ETag = file.Attributes.GetValueOrDefault(ObjectAttributes.ETag, ""),
+                Effect = StoredKey.IsObject(entry) && file.Special == default ? default : KeyEffect.NoObject,
+                Version = VersionOf(file),
             }
             : new(kind, at, IsDirectory: true, ((ChildEntry)entry).Id.Value, now);
 }

@@ -79,7 +79,7 @@ internal static class TreeRules
         )
             return decision;
         var leadsToChange =
-            message is Seal or OpenFile or OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
+            message is Seal or OpenFile or KeyCommands.MakeFolder or OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
             || (message is PrepareMove move && EntryRoles.OfName(move.Name).HasKey());
         if (
             !leadsToChange

@@ -133,6 +133,8 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             From = kind == ChangeKind.Renamed ? from! : "",
             Generation = row.Generation,
             ETag = row.ETag,
+            Effect = row.Effect,
+            Version = row.Version,
         };
     }
 

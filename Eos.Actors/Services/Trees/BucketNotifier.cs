@@ -38,7 +38,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
                 : [];
             foreach (var change in page.Changes)
             {
-                await SendAsync(change, rules, BucketRules.HasVersioning(record!), cancel);
+                await SendAsync(change, rules, cancel);
                 status = status with
                 {
                     Cursor =
@@ -89,25 +89,21 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
             await parts.WriteAsync(TreeParts.Delete(TreeRows.Index, _key));
     }
 
-    private async Task SendAsync(
-        TreeChange change,
-        List<NotificationRule> rules,
-        bool keepsVersions,
-        CancellationToken cancel
-    )
+    private async Task SendAsync(TreeChange change, List<NotificationRule> rules, CancellationToken cancel)
     {
         var created = change.ETag.Contains('-', StringComparison.Ordinal)
             ? NotificationRule.Completed
             : NotificationRule.Put;
-        var removed = keepsVersions ? NotificationRule.Marked : NotificationRule.Deleted;
         (string Name, string Path)[] events = change switch
         {
-            { IsDirectory: true } => [],
+            { IsDirectory: true } or { Effect: KeyEffect.NoObject } => [],
+            { Effect: KeyEffect.Marked } => [(NotificationRule.Marked, change.Path)],
+            { Effect: KeyEffect.Reverted } => [(NotificationRule.Deleted, change.Path)],
             { Kind: ChangeKind.Created or ChangeKind.Written } => [(created, change.Path)],
-            { Kind: ChangeKind.Removed } => [(removed, change.Path)],
+            { Kind: ChangeKind.Removed } => [(NotificationRule.Deleted, change.Path)],
             { Kind: ChangeKind.Renamed } when change.From != change.Path =>
             [
-                (removed, change.From),
+                (NotificationRule.Deleted, change.From),
                 (created, change.Path),
             ],
             _ => [],
@@ -144,6 +140,8 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
             described["size"] = change.Size;
         if (described.ContainsKey("size") && change.ETag.Length > 0)
             described["eTag"] = change.ETag.Trim('"');
+        if (change.Version.Length > 0)
+            described["versionId"] = change.Version;
         var record = new
         {
             eventVersion = "2.1",

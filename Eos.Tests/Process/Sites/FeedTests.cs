@@ -113,6 +113,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             eos mirror demote $E/t; eos mirror promote $E/copy; link follow t copy; soon shows t state=in-sync
             echo new | eos cp -s - $E/copy/kept/replaced; eos rm $E/copy/kept/removed
             soon grep -q new $B/t/kept/replaced; soon test ! -e $B/t/kept/removed
+            fails 403 s3 'first/parts?uploads=' -X POST
             is "one two" "$(s3 "first/replaced?versionId=$replaced") $(s3 "first/removed?versionId=$removed")"
 
             eos mirror pause $E/t; soon shows t state=paused; sleep 2; echo latest | eos cp -s - $E/copy/latest
@@ -146,6 +147,14 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             eos cp -s f $b/d/e/last.txt; soon grep -q last.txt events
             is "Put old/a+b.txt 5|Delete old/before.txt|Put in.txt 5|Delete in.txt|Put d/e/last.txt 5" \
                 "$(grep ^pics events | uniq | cut -d: -f2 | paste -sd'|')"
+
+            s3 'pics?versioning=' -X PUT -d '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+            id() { s3 "pics/v.txt$1" -i "${@:2}" | grep -ioP '^x-amz-version-id: \K\w+'; }
+            one=$(id "" -T f); two=$(id "" -T f); marker=$(id "" -X DELETE); eos ln $b/link-v.txt v.txt
+            for version in $marker $two $one; do id "?versionId=$version" -X DELETE; done
+            soon grep -q "Delete v.txt $one" events
+            is "Put 5 $one|Put 5 $two|DeleteMarkerCreated $marker|Delete $marker|Delete $two|Delete $one" \
+                "$(grep v.txt events | uniq | cut -d: -f2 | sed 's/ v.txt//' | paste -sd'|')"
             is "" "$(notify pics "")"; gone() { ! eos tree ls | grep $b; }; soon gone
 
             mkdir -p $A/t/inner; eos tree add $E/t; eos ln /eos/dev/s3/inner $E/t/inner; is "" "$(notify inner "$rule")"
