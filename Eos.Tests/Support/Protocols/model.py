@@ -5,7 +5,7 @@ Random users do random things to one bucket by every interface, and the node is 
 
 It ends at the first fault, which it shrinks to a short script. With --all it names the first fault of each seed instead.
 """
-import collections, glob, json, os, random, re, sys, tempfile, time, types
+import collections, contextlib, glob, json, os, random, re, sys, tempfile, time, types
 from interfaces import *
 
 FEATURES = "s3-versions eos-versions bin lock quota tape min-size lru lifecycle links erasure drain posix".split()
@@ -48,9 +48,9 @@ def plan(seed, interfaces):
         features.add("s3-versions")
     if seed % 2:
         features.add("mirror")
-    steps = []
+    steps, weights = [], ACTIONS | (dict(join=3, grant=3) if "posix" in features else {})
     for number in range(STEPS):
-        action = chance.choices(list(ACTIONS), list(ACTIONS.values()))[0] if number > 3 else "write"
+        action = chance.choices(list(weights), list(weights.values()))[0] if number > 3 else "write"
         able = [name for name, one in interfaces.items() if hasattr(one, action)] or ["a"]
         by = chance.choices(able, [0.2 if name == "eos" else 1 for name in able])[0]
         users = interfaces[by].users
@@ -274,8 +274,20 @@ class Run:
 
     def share(self, *_):
         self.is_shared = not self.is_shared
-        rule = f"u:{COLLEAGUE}={'rwx' if self.is_shared else ''}"
-        admin(f"acl --sys {rule} {self.top}", f"acl --sys {rule} {self.top}/d")
+        self.set_access(self.is_shared, 700)
+
+    def set_access(self, is_shared, mode):
+        for folder in self.top, f"{self.top}/d":
+            admin(f"acl --sys u:{COLLEAGUE}={'rwx' if is_shared else ''} {folder}", f"chmod {mode} {folder}")
+
+    @contextlib.contextmanager
+    def file_deciding(self):
+        """The directories let everyone in, and have no ACL that would grant the colleague what the owner has."""
+        self.set_access(False, 755)
+        try:
+            yield
+        finally:
+            self.set_access(self.is_shared, 700)
 
     def require_closed(self, key, interfaces):
         """The colleague reads the file by none of the interfaces, and the owner by all."""
@@ -292,20 +304,21 @@ class Run:
             admin(f"chmod 644 {self.path(key)}")
 
     def require_open(self, key, interfaces):
-        """The colleague reads the file by each interface if the directory allows it, but cannot write it."""
+        """The colleague reads the file by each interface unless its EOS ACL denies it, but cannot write it."""
         for by in interfaces:
-            self.expect(self.may_read(COLLEAGUE, key), self.by[by].read, COLLEAGUE, self.path(key))
+            self.expect(not self.files[key].is_denied, self.by[by].read, COLLEAGUE, self.path(key))
             self.expect(False, self.by[by].write, COLLEAGUE, self.path(key), b"overwritten")
 
     def join(self, _, __, key, *___):
         """A file of a team is open to its current members."""
         if "posix" in self.on and key in self.files and "lock" not in self.on:
             admin(f"chown {OWNER}:team {self.path(key)}", f"chmod 640 {self.path(key)}", "team join team colleague")
-            try:
-                self.require_open(key, ["s3", "http", "dav", "streams", "eos"])
-            finally:
-                admin("team leave team colleague")
-            self.require_closed(key, ["s3", "http", "dav", "streams", "eos"])
+            with self.file_deciding():
+                try:
+                    self.require_open(key, ["s3", "http", "dav", "streams", "eos"])
+                finally:
+                    admin("team leave team colleague")
+                self.require_closed(key, ["s3", "http", "dav", "streams", "eos"])
             admin(f"chown {OWNER}:{OWNER} {self.path(key)}", f"chmod 644 {self.path(key)}")
 
     def grant(self, _, __, key, *___):
@@ -313,7 +326,8 @@ class Run:
         if "posix" in self.on and key in self.files and "lock" not in self.on:
             admin(f"chown {OWNER} {self.path(key)}")
             self.mount.set_acl(OWNER, self.path(key), COLLEAGUE, mask=4)
-            self.require_open(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
+            with self.file_deciding():
+                self.require_open(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
             self.mount.set_acl(OWNER, self.path(key), COLLEAGUE, mask=0)
             self.require_closed(key, ["s3", "http", "dav", "a", "b", "streams", "eos"])
             self.mount.remove_acl(OWNER, self.path(key))
