@@ -162,6 +162,7 @@ internal sealed class PathWalker(DirectorySession session)
         var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
             ForgetWay(file, file.Names.Length - 1); // this may be a second try, after an old way has misled the first
+        session.Limits.Denials.FollowHardLink(link, file);
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
         return isElsewhere && !await MayReachAsync(file) && !await TryOpenAsync(place, name, file)
             ? session.Refuse(Errno.AccessDenied, $"{link}: no permission in the directory of its file")

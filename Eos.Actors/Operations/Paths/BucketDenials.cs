@@ -15,6 +15,9 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
 
     private Dictionary<string, (EosPath Path, BucketPolicy Policy)>? _buckets;
 
+    /// <summary>For each hidden file, the hard link that has led to it.</summary>
+    private Dictionary<string, EosPath>? _links;
+
     public bool IsEmpty => _buckets is null;
 
     private bool IsExempt => who.IsRoot || who.Proof == Proof.AccessKey;
@@ -33,8 +36,19 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
             (_buckets ??= [])[$"{path}"] = (path, policy);
     }
 
-    public Refusal? Object(EosPath path, params string[] actions) =>
-        Check(path, key => new([.. actions], key, Context()));
+    public void FollowHardLink(EosPath link, EosPath file) => (_links ??= [])[$"{file}"] = link;
+
+    /// <summary>The file of hard links has the key of the link that was followed, or else any of its folder.</summary>
+    public Refusal? Object(EosPath path, params string[] actions)
+    {
+        if (IsEmpty || path.Role != EntryRole.HardLinkTarget)
+            return OfKey(path);
+        return _links?.GetValueOrDefault($"{path}") is { } link
+            ? OfKey(link) ?? OfKey(path)
+            : Tree(path.Parent, actions);
+
+        Refusal? OfKey(EosPath name) => Check(name, key => new([.. actions], key, Context()));
+    }
 
     public Refusal? Tree(EosPath path, params string[] actions) =>
         Check(path, key => new([.. actions], PrefixOf(key), Context()) { IsTree = true });

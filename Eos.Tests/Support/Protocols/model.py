@@ -49,6 +49,7 @@ def plan(seed, interfaces):
     if seed % 2:
         features.add("mirror")
     steps, weights = [], ACTIONS | (dict(join=3, grant=3) if "posix" in features else {})
+    weights |= dict(forbid=3) if "links" in features else {}
     for number in range(STEPS):
         action = chance.choices(list(weights), list(weights.values()))[0] if number > 3 else "write"
         able = [name for name, one in interfaces.items() if hasattr(one, action)] or ["a"]
@@ -350,9 +351,10 @@ class Run:
         finally:
             self.node.add_key(COLLEAGUE)
 
-    def forbid(self, _, __, key, *___):
-        """A Deny of the bucket's policy counts by every interface."""
+    def forbid(self, by, user, key, *_):
+        """A Deny of the bucket's policy counts by every interface, also for a file with hard links."""
         if key in self.files:
+            self.link(by, user, key)
             resource = f"arn:aws:s3:::{self.path(key).removeprefix(BUCKETS + '/')}"
             rule = dict(Effect="Deny", Principal={"AWS": str(COLLEAGUE)}, Action="s3:GetObject", Resource=resource)
             self.s3.call(OWNER, "PUT", self.top + "/", json.dumps(dict(Statement=[rule])), "policy")
