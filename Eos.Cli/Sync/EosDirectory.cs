@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Client;
+using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -17,8 +18,11 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
 
     private const uint Bits = 0x3ff,
         Closed = 0x1c0,
+        NotOwner = 0x3f,
         GroupRead = 0x20,
         OthersRead = 0x4;
+
+    private static readonly string[] AclKeys = [AttributeKeys.SysAcl, AttributeKeys.UserAcl, AttributeKeys.OwnerAcl];
 
     public Owner? Creator => creator;
 
@@ -76,6 +80,24 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             LocalKind.File => wanted with { HasPosixRules = FileImport.NeedsOwnMode(wanted.Mode, wanted.Attributes) },
             _ => wanted,
         };
+
+    public string? FindWidening(SyncEntry entry)
+    {
+        const uint readers = GroupRead | OthersRead;
+        var (isDirectory, allowed) = (entry.Kind == LocalKind.Directory, entry.Mode & readers);
+        if (
+            self is null
+            || entry.IsBare
+            || (!isDirectory && (entry.Kind != LocalKind.File || (entry.Mode & NotOwner) == 0))
+        )
+            return null;
+        if (self.HasOtherReaders && (allowed != readers || entry.Attributes.ContainsKey(PosixAcl.AccessKey)))
+            return $"the ACL of {path} lets others read it";
+        var ignoresMode = isDirectory || !FileImport.NeedsOwnMode(entry.Mode, entry.Attributes);
+        return !self.HasPosixRules && ignoresMode && (self.Mode & readers & ~allowed) > 0
+            ? $"the mode of {path} lets others read it"
+            : null;
+    }
 
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
@@ -250,8 +272,12 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             {
                 Attributes = FromStored(stored, mode),
                 HasPosixRules = isPosix,
-
-                Widening = FindWidening(described, stored, isPosix),
+                HasOtherReaders = AclKeys
+                    .SelectMany(key => AclText.Parse(stored.GetValueOrDefault(key, ""), isUser: false).Rules)
+                    .Any(rule =>
+                        rule.Grants.HasFlag(AclFlags.Read) && (rule.Subject, rule.Id) != (AclSubject.User, owner.Uid)
+                    ),
+                Widening = FindWideningOutside(described, stored, isPosix),
             };
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
@@ -261,11 +287,10 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     }
 
     /// <summary>Outside the instance, only modes and POSIX ACLs count.</summary>
-    private string? FindWidening(SyncEntry entry, ImmutableSortedDictionary<string, string> stored, bool isPosix)
+    private string? FindWideningOutside(SyncEntry entry, ImmutableSortedDictionary<string, string> stored, bool isPosix)
     {
-        string[] rules = [AttributeKeys.SysAcl, AttributeKeys.UserAcl, AttributeKeys.OwnerAcl];
         if (
-            rules.Any(key =>
+            AclKeys.Any(key =>
                 stored.GetValueOrDefault(key, "").Contains("!r", StringComparison.Ordinal)
                 || stored.GetValueOrDefault(key, "").Contains("!x", StringComparison.Ordinal)
             )

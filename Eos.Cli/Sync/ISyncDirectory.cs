@@ -40,6 +40,10 @@ internal interface ISyncDirectory : ISyncSource
     /// <param name="existing">Null: the entry is new.</param>
     SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing);
 
+    /// <summary>Why a file would be open to more users in it, or a directory's contents would be.</summary>
+    /// <returns>Null: they would not.</returns>
+    string? FindWidening(SyncEntry entry) => null;
+
     /// <summary>The file appears whole and with its properties, in place of any other.</summary>
     Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel);
 

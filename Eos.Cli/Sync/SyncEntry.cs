@@ -35,6 +35,9 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>Why a copy would be open to more users; null: it would not.</summary>
     public string? Widening { get; init; }
 
+    /// <summary>Of a directory in Eos: its EOS ACL lets others than its owner read.</summary>
+    public bool HasOtherReaders { get; init; }
+
     /// <summary>Why it could not be described; null: it was.</summary>
     public EosException? Failure { get; init; }
 

@@ -71,11 +71,8 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         {
             if ((pair.Entry?.Failure ?? pair.Existing?.Failure) is { } failure)
                 throw failure;
-            if (pair.Entry?.Widening is { } reason && !options.Widens)
-                throw new EosException(
-                    Errno.NotPermitted,
-                    $"{pair.Source.PathOf(pair.Entry.Name)}: left out, because {reason}; --widen copies it"
-                );
+            if (pair.Entry is { } entry)
+                RefuseWidening(pair, entry.Widening ?? (IsDirectory(entry) ? null : pair.Target?.FindWidening(entry)));
             if (pair.Existing is { } old && (pair.Entry is null || IsDirectory(old) != IsDirectory(pair.Entry)))
             {
                 if (!options.Deletes && pair.Entry is not null)
@@ -100,6 +97,15 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         {
             report.Fail(Failure.OfLocal(pair.Path, local));
         }
+    }
+
+    private void RefuseWidening(Pair pair, string? reason)
+    {
+        if (reason is not null && !options.Widens)
+            throw new EosException(
+                Errno.NotPermitted,
+                $"{pair.Source.PathOf(pair.Entry!.Name)}: left out, because {reason}; --widen copies it"
+            );
     }
 
     private static bool IsDirectory(SyncEntry entry) => entry.Kind == LocalKind.Directory;
@@ -132,6 +138,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             await unlock.Value;
         using (var target = existing is null ? null : pair.Target!.Open(existing))
         {
+            RefuseWidening(pair, target?.FindWidening(pair.Entry!));
             var others = (pair.Existing is null ? [] : await target!.ListAsync(cancel)).ToDictionary(one => one.Name);
             var pairs = entries.ConvertAll(entry => new Pair(
                 source,
@@ -279,13 +286,32 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             pair.Existing is null ? SyncAction.Create
             : first.Shared is not null && first.Shared == pair.Existing.Shared ? SyncAction.None
             : SyncAction.Replace;
-        if (action != SyncAction.None)
-            await pair.Unlock.Value;
-        if (action == SyncAction.Replace && !options.IsDryRun)
-            await pair.Target!.RemoveAsync(pair.Existing!, cancel);
-        if (action != SyncAction.None && !options.IsDryRun)
-            await pair.Target!.LinkAsync(pair.Name, first.Path, cancel);
-        report.Note(action, pair.Path, 0);
+        if (action == SyncAction.None || options.IsDryRun || await TryLinkAsync(pair, first.Path, cancel))
+            report.Note(action, pair.Path, 0);
+        else
+            await SyncFileAsync(pair, cancel);
+    }
+
+    /// <summary>The old entry is removed only if nothing but its name is in the way.</summary>
+    /// <returns>False: the target has no hard links there, as in a bucket with versions.</returns>
+    private static async Task<bool> TryLinkAsync(Pair pair, string first, CancellationToken cancel)
+    {
+        await pair.Unlock.Value;
+        try
+        {
+            await pair.Target!.LinkAsync(pair.Name, first, cancel);
+        }
+        catch (EosException refusal) when (refusal.Why is Errno.NotPermitted or Errno.CrossDevice)
+        {
+            return false;
+        }
+        catch (EosException refusal) when (refusal.Why == Errno.Exists && pair.Existing is { } old)
+        {
+            await pair.Target!.RemoveAsync(old, cancel);
+            await pair.Target.LinkAsync(pair.Name, first, cancel);
+        }
+
+        return true;
     }
 
     /// <returns>Null: times decide.</returns>

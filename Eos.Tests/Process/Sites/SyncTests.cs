@@ -80,6 +80,22 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
+    public Task The_rules_of_a_target_open_nothing_that_was_closed() =>
+        eos.RunAsync(
+            """
+            mkdir -p in/closed; for name in public group private closed/f; do echo text > in/$name; done
+            chmod 640 in/group; chmod 600 in/private; chmod 700 in/closed
+            eos mkdir $E/shared; eos attr set sys.acl=u:4005:rx $E/shared
+            fails 'in/group: left out, because the ACL' eos sync in $E/shared/t
+            is "closed private public" "$(cd $A/shared/t; find * | sort | xargs)"
+            fails denied as 4005 cat $A/shared/t/private; eos sync in $E/shared/t --widen; test -e $A/shared/t/closed/f
+
+            eos mkdir $E/open; eos chmod 755 $E/open; fails 'because the mode' eos sync in/closed $E/open
+            chmod 604 in/public; fails 'in/public: left out' eos sync in $E/open; test ! -e $A/open/f
+            """
+        );
+
+    [FuseFact]
     public Task A_file_is_replaced_in_a_directory_that_its_owner_may_not_change() =>
         eos.RunAsync(
             """
@@ -125,6 +141,8 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             s3 new/gone/below/f -T small; eos sync s3://old /eos/dev/s3/new --delete | grep ' 1 removed, .* 0 failed'
             eos sync s3://old /eos/dev/s3/new --delete | grep ' 0 removed, .* 0 failed'
             s3 'new?prefix=gone&versions=' | grep '<DeleteMarker>'
+            mkdir linked; echo text > linked/a; ln linked/a linked/b; eos sync linked /eos/dev/s3/new/linked
+            eos sync linked /eos/dev/s3/new/linked | grep ' 3 unchanged'; is text "$(s3 new/linked/b)"
 
             s3 old/f -X DELETE; s3 old/d -T small; fails 'a folder has its name' eos sync s3://old $E/t --delete
             test ! -e $A/t/f; cmp large $A/t/d/large
