@@ -120,6 +120,10 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             : row.IsDirectory ? ChangeKind.Arrived
             : row.IsSecondHalf ? row.Kind
             : ChangeKind.Created;
+
+        // A version that is moved away has a new id, and leaves a delete marker.
+        if (row is { From: not null, Version.Length: > 0 } && kind == ChangeKind.Removed)
+            row = row with { Effect = KeyEffect.Marked, Version = "" };
         return new TreeChange(
             cursor,
             kind,

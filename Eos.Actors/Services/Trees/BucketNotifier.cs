@@ -103,7 +103,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
             { Kind: ChangeKind.Removed } => [(NotificationRule.Deleted, change.Path)],
             { Kind: ChangeKind.Renamed } when change.From != change.Path =>
             [
-                (NotificationRule.Deleted, change.From),
+                (change.Version.Length > 0 ? NotificationRule.Marked : NotificationRule.Deleted, change.From),
                 (created, change.Path),
             ],
             _ => [],
@@ -120,7 +120,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
                 limit.CancelAfter(Timeout);
                 await Notices.SendAsync(
                     new("http", url, 0, "") { Timeout = Timeout },
-                    JsonOf(kind, key, change, rule),
+                    JsonOf(kind, key, path == change.Path ? change : change with { Version = "" }, rule),
                     limit.Token
                 );
             }

@@ -155,6 +155,8 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             soon grep -q "Delete v.txt $one" events
             is "Put 5 $one|Put 5 $two|DeleteMarkerCreated $marker|Delete $marker|Delete $two|Delete $one" \
                 "$(grep v.txt events | uniq | cut -d: -f2 | sed 's/ v.txt//' | paste -sd'|')"
+            s3 pics/from.txt -T f; eos mv $b/from.txt $b/to.txt; soon grep -q 'Put to.txt 5 \w' events
+            grep 'DeleteMarkerCreated from.txt$' events
             is "" "$(notify pics "")"; gone() { ! eos tree ls | grep $b; }; soon gone
 
             mkdir -p $A/t/inner; eos tree add $E/t; eos ln /eos/dev/s3/inner $E/t/inner; is "" "$(notify inner "$rule")"
