@@ -49,7 +49,7 @@ internal static class DamageRules
         );
 
     public static FilesystemStep OnMadeGood(FilesystemState s, FileId file) =>
-        s.Bad.Contains(file)
+        s.Bad.Contains(file) || s.Unrepaired.ContainsKey(file)
             ? FilesystemStep.To(WithoutBad(s, [file]), new FilesystemEffect.Report())
             : FilesystemStep.To(s);
 

@@ -213,7 +213,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             // what a command finds counts as a scanner's finding does
             if (job is { Task: RestoreTask.Heal, Order.Token: 0 } && x.Verdict.Kind is { } fault)
                 Context.Parent.Tell(new FilesystemProtocol.ScanFound(job.File, fault));
-            if (job.Task == RestoreTask.Heal && x.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
+            if (x.LeavesGoodReplica)
                 Context.Parent.Tell(new FilesystemProtocol.MadeGood(job.File));
             if (job.Order is { } order)
                 Answer(order, x);

@@ -169,6 +169,11 @@ internal enum RestoreOutcome
 
 internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
 {
+    /// <summary>The filesystem has a good replica now, whatever was found before. A rebuild stores elsewhere.</summary>
+    public bool LeavesGoodReplica =>
+        Outcome is RestoreOutcome.Made or RestoreOutcome.Good
+        && Job is { Task: RestoreTask.Heal or RestoreTask.Attach, Order: not { Kind: OrderKind.Rebuild } };
+
     public CopyVerdict Verdict { get; init; }
 
     public Refusal? Failure { get; init; }

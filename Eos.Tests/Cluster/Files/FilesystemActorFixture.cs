@@ -69,6 +69,8 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
         await KeptAsync(5);
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(5)]));
         var notice = await Said<ReplicaDropped>();
+        Actor.Tell(new LeftBad(new FileId(5), ReplicaFault.Missing)); // a repair can fail after the deletion
+        await ReportUntil(report => !report.Missing.IsEmpty);
         var capability = FilesystemCase.Capability(5, CapabilityOperation.Read);
         capability = capability with
         {
@@ -91,7 +93,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
         var attach = await Said<AttachReplica>();
         Assert.Equal((capability.File, new FsId(1), "x"), (attach.Replica.File, attach.Fs, attach.Name));
         Actor.Tell(new Committed(attach.Op, capability.File));
-        await ReportUntil(report => report.Load.OpenForWrite == 0);
+        await ReportUntil(report => report.Load.OpenForWrite == 0 && report.Missing.IsEmpty);
         using var stored = Disk.Open(capability.File, capability.Open);
         Assert.Equal(10, stored.Length);
     }

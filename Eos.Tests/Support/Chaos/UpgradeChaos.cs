@@ -130,12 +130,23 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         say("after the finish, the earlier version refuses to start");
     }
 
-    private Task WaitUntilHealthyAsync() =>
-        Eventually.Is(
-            () => nodes.CliAsync("health"),
-            health => health.Output.StartsWith("health: OK", StringComparison.Ordinal),
-            "health is OK"
-        );
+    private async Task WaitUntilHealthyAsync()
+    {
+        try
+        {
+            await Eventually.Is(
+                () => nodes.CliAsync("health"),
+                health => health.Output.StartsWith("health: OK", StringComparison.Ordinal),
+                "health is OK"
+            );
+        }
+        catch (TimeoutException)
+        {
+            foreach (var (index, node) in nodes.All.Index())
+                say($"{node.Name}:\n{node.Log}\n{(await nodes.CliAsync("fs", "status", $"{index + 1}")).Output}");
+            throw;
+        }
+    }
 
     private static string FormatOf(EosProcess node) => File.ReadAllText(Path.Combine(node.Data, "format"));
 

@@ -68,7 +68,7 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
             return;
 
         _orders.End(job.Grant.Capability, order, end.ResultOf(order));
-        if (job.Task == RestoreTask.Heal && end.Outcome is RestoreOutcome.Made or RestoreOutcome.Good)
+        if (end.LeavesGoodReplica)
             fs.Handle(new FilesystemProtocol.MadeGood(job.File));
         if (job.Task == RestoreTask.Verify && end.Outcome == RestoreOutcome.Seen)
             fs.Handle(new FilesystemProtocol.Examined(job.File));
