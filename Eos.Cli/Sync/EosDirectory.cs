@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Client;
-using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -273,10 +272,8 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 Attributes = FromStored(stored, mode),
                 HasPosixRules = isPosix,
                 HasOtherReaders = AclKeys
-                    .SelectMany(key => AclText.Parse(stored.GetValueOrDefault(key, ""), isUser: false).Rules)
-                    .Any(rule =>
-                        rule.Grants.HasFlag(AclFlags.Read) && (rule.Subject, rule.Id) != (AclSubject.User, owner.Uid)
-                    ),
+                    .SelectMany(key => stored.GetValueOrDefault(key, "").Split(','))
+                    .Any(rule => GrantsRead(rule) && !rule.StartsWith($"u:{owner.Uid}:", StringComparison.Ordinal)),
                 Widening = FindWideningOutside(described, stored, isPosix),
             };
         }
@@ -285,6 +282,9 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             return described with { Failure = failure };
         }
     }
+
+    private static bool GrantsRead(string rule) =>
+        rule.Split(':')[^1].Replace("!r", "", StringComparison.Ordinal).Contains('r', StringComparison.Ordinal);
 
     /// <summary>Outside the instance, only modes and POSIX ACLs count.</summary>
     private string? FindWideningOutside(SyncEntry entry, ImmutableSortedDictionary<string, string> stored, bool isPosix)

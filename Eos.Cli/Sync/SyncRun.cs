@@ -5,17 +5,6 @@ using Eos.Layouts;
 
 namespace Eos.Cli.Sync;
 
-internal sealed record SyncOptions(int Jobs, OwnerMap Owners)
-{
-    public bool Deletes { get; init; }
-
-    public bool ComparesChecksums { get; init; }
-
-    public bool IsDryRun { get; init; }
-
-    public bool Widens { get; init; }
-}
-
 /// <summary>
 /// Makes a tree like another, directory by directory. It keeps no state, so to resume is to run it again. A failure
 /// stops only its entry.
