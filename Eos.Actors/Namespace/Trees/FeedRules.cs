@@ -143,7 +143,7 @@ internal static class FeedRules
         }
     }
 
-    /// <summary>A request of S3 changes one key, so a delete marker or a deleted version belongs to its row.</summary>
+    /// <summary>An S3 request changes one key, so a delete marker or a deleted version belongs to its row.</summary>
     private static FeedRow WithHistory(FeedRow row, DirectoryState before, Decision decision)
     {
         if (

@@ -148,7 +148,8 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "Put old/a+b.txt 5|Delete old/before.txt|Put in.txt 5|Delete in.txt|Put d/e/last.txt 5" \
                 "$(grep ^pics events | uniq | cut -d: -f2 | paste -sd'|')"
 
-            s3 'pics?versioning=' -X PUT -d '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+            s3 'pics?versioning=' -X PUT \
+                -d '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
             id() { s3 "pics/v.txt$1" -i "${@:2}" | grep -ioP '^x-amz-version-id: \K\w+'; }
             one=$(id "" -T f); two=$(id "" -T f); marker=$(id "" -X DELETE); eos ln $b/link-v.txt v.txt
             for version in $marker $two $one; do id "?versionId=$version" -X DELETE; done

@@ -6,7 +6,8 @@ class Webhook(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         (event,) = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["Records"]
         is_refused, file = os.path.exists("refusing"), event["s3"]["object"]
-        fields = event["s3"]["bucket"]["name"], event["eventName"], file["key"], *[file[key] for key in ("size", "versionId") if key in file]
+        details = [file[key] for key in ("key", "size", "versionId") if key in file]
+        fields = event["s3"]["bucket"]["name"], event["eventName"], *details
         print(*["refused"] if is_refused else fields)
         self.send_response(503 if is_refused else 204)
         self.end_headers()
