@@ -17,6 +17,9 @@ public sealed class HealBench : IBenchmark
     /// <summary>So long after the uploads, the disks count as free of users.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(3);
 
+    /// <summary>Each poll is a command that takes CPU time from the repair.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
     public string Name => "heal";
 
     public string Purpose =>
@@ -163,7 +166,7 @@ public sealed class HealBench : IBenchmark
     private static async Task AwaitBytesAsync(EosClient client, ulong bytes)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(30));
+        using var pace = new PeriodicTimer(PollInterval);
         while (await DoneAsync(client) < bytes)
             await pace.WaitForNextTickAsync(limit.Token);
     }
