@@ -60,6 +60,7 @@ internal sealed class BackupReceiver(string place, NodeDisks disks, StateSetting
     {
         using var handle = File.OpenHandle(file, FileMode.OpenOrCreate, FileAccess.Write);
         RandomAccess.Write(handle, bytes, offset);
+        Writeback.Start(handle);
         if (!isLast)
             return;
         StableStorage.FlushFile(handle, file);

@@ -126,6 +126,8 @@ internal static unsafe partial class ChecksumVfs
                 checksums.ForgetFrame(offset);
             else if (IsPage(length))
                 checksums.RecordPage(offset, page);
+            if (!shim->IsWal)
+                checksums.Writeback.Add(length);
             return code;
         }
         catch (Exception e)

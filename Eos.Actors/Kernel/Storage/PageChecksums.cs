@@ -30,9 +30,16 @@ internal sealed class PageChecksums
     private volatile int _pageSize;
     private int _users;
 
-    private PageChecksums(string database) => _database = database;
+    private PageChecksums(string database)
+    {
+        _database = database;
+        Writeback = new Writeback(OpenDatabase);
+    }
 
     public bool IsEnabled => _file is not null;
+
+    /// <summary>Counts the writes to the database. SQLite lets one connection write at a time.</summary>
+    public Writeback Writeback { get; }
 
     /// <summary>The checksums of a database that was opened by <see cref="SqliteFile.OpenVerified"/>.</summary>
     public static PageChecksums Of(SqliteFile db)
@@ -80,12 +87,7 @@ internal sealed class PageChecksums
     }
 
     /// <summary>Makes the next read of each page go to the disk.</summary>
-    public void DropCache()
-    {
-        // The handle stays open as long as any connection, because closing it would end SQLite's locks.
-        _databaseHandle ??= File.OpenHandle(_database, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        StableStorage.DropCache(_databaseHandle);
-    }
+    public void DropCache() => StableStorage.DropCache(OpenDatabase());
 
     /// <summary>False if the page differs from the one that was written there.</summary>
     public bool VerifyPage(long offset, ReadOnlySpan<byte> page)
@@ -155,6 +157,13 @@ internal sealed class PageChecksums
         foreach (var (offset, _) in _frames)
             if (offset >= size)
                 ForgetFrame(offset);
+    }
+
+    /// <summary>The handle stays open as long as any connection, because closing it would end SQLite's locks.</summary>
+    private SafeFileHandle OpenDatabase()
+    {
+        lock (Gate)
+            return _databaseHandle ??= File.OpenHandle(_database, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
     }
 
     private static uint Compute(ReadOnlySpan<byte> page) => Math.Max(Castagnoli.Compute(page), Unknown + 1);

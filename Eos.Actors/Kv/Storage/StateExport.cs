@@ -132,7 +132,9 @@ internal sealed class StateExport(
         var mark = StateMark.Load(db);
         using (var target = new FileStream(Path + ".new", FileMode.Create, FileAccess.Write, FileShare.None, Buffer))
         {
-            StateImage.Write(target, cluster, mark, StateCare.Verified(db, mark, () => errands.IsClosing));
+            var writeback = new Writeback(() => target.SafeFileHandle);
+            var rows = StateCare.Verified(db, mark, () => errands.IsClosing);
+            StateImage.Write(target, cluster, mark, rows, writeback.Add);
             target.Flush();
             StableStorage.FlushFile(target.SafeFileHandle, Path);
         }

@@ -53,7 +53,14 @@ internal static class StateImage
     );
 
     /// <summary>Writes rows as they come.</summary>
-    public static void Write(Stream target, string cluster, StateMark mark, IEnumerable<KvRow> rows)
+    /// <param name="written">Receives the size of each row.</param>
+    public static void Write(
+        Stream target,
+        string cluster,
+        StateMark mark,
+        IEnumerable<KvRow> rows,
+        Action<long> written
+    )
     {
         var output = new Sum(target);
         var head = HeadCodec.Encode(new Head(cluster, mark));
@@ -66,6 +73,7 @@ internal static class StateImage
             output.Number((uint)row.Value.Length);
             output.Write(row.Key.Span);
             output.Write(row.Value.Span);
+            written(Lengths + row.Key.Length + row.Value.Length);
         }
         output.Number(End);
         output.Number(output.Value);

@@ -1,3 +1,4 @@
+using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Raft.RaftProtocol;
 
@@ -38,6 +39,7 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
         if (piece.Offset > length || piece.Offset + (ulong)piece.Bytes.Length > piece.Snapshot.Size)
             return length;
         RandomAccess.Write(handle, piece.Bytes.Span, (long)piece.Offset);
+        Writeback.Start(handle);
         return Math.Max(length, piece.Offset + (ulong)piece.Bytes.Length);
     }
 

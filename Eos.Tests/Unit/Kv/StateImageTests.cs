@@ -92,7 +92,7 @@ public class StateImageTests
     private static byte[] Image(KvDigest digest, KvRow[] rows, string cluster = StateFiles.Cluster)
     {
         var image = new MemoryStream();
-        StateImage.Write(image, cluster, Mark(digest), rows);
+        StateImage.Write(image, cluster, Mark(digest), rows, _ => { });
         return image.ToArray();
     }
 
