@@ -244,7 +244,10 @@ public sealed class FullDiskTests
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         using var http = new HttpFiles();
         Assert.Equal(0, (await line.RunAsync(["mkdir", "-p", Names])).Code);
-        var filler = mount.Fill();
+
+        // The node may release its reserve just before the disk is full, and the filler must not take that too.
+        var reserve = mount.Files().Single(file => file.EndsWith("reserve", StringComparison.Ordinal));
+        var filler = mount.Fill(isDone: () => !File.Exists(Path.Combine(mount.Path, reserve)));
         for (var i = 0; i < 200; i++)
             Assert.Equal(0, (await line.RunAsync(["mkdir", $"{Names}/made{i}"])).Code);
         await Eventually.Is(

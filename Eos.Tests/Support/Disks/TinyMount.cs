@@ -85,20 +85,22 @@ public sealed class TinyMount : IDisposable
     public static TinyMount Xfs() => new(new TemporaryFolder(), 320, "xfs");
 
     /// <summary>Takes all space; gives the file that has it.</summary>
-    public string Fill()
+    /// <param name="isDone">Ends it earlier.</param>
+    public string Fill(Func<bool>? isDone = null)
     {
         var path = System.IO.Path.Combine(Path, "filler");
         using var file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
         var block = new byte[4096];
         try
         {
-            while (true)
+            while (isDone?.Invoke() != true)
                 file.Write(block);
         }
         catch (IOException)
         {
-            return path;
+            // The disk is full.
         }
+        return path;
     }
 
     public string[] Files() => _folder.Files();
