@@ -8,7 +8,7 @@ namespace Eos.Kernel;
 /// once, which stalls every sync on that disk for seconds, including those of the Raft log.
 /// </summary>
 /// <remarks>It neither waits nor consumes write errors, so the writer's final sync still reports them.</remarks>
-/// <param name="file">Returns a handle that the caller owns.</param>
+/// <param name="file">Returns the open file, which this class does not close.</param>
 internal sealed partial class Writeback(Func<SafeFileHandle> file)
 {
     public const int StepBytes = 4 << 20;
