@@ -7,7 +7,7 @@ namespace Eos.Kernel;
 /// Sends a large file to its disk while it is being written. Otherwise Linux collects gigabytes and writes them at
 /// once, which stalls every sync on that disk for seconds, including those of the Raft log.
 /// </summary>
-/// <remarks>It neither waits nor consumes write errors, so the writer's final sync still reports them.</remarks>
+/// <remarks>It does not wait, so the writer must still sync the file.</remarks>
 /// <param name="file">Returns the open file, which this class does not close.</param>
 internal sealed partial class Writeback(Func<SafeFileHandle> file)
 {
@@ -17,10 +17,16 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
 
     private long _pendingBytes;
 
+    /// <exception cref="IOException">Data may be lost, and a later sync may not report that.</exception>
     public static void Start(SafeFileHandle file)
     {
-        if (OperatingSystem.IsLinux())
-            _ = sync_file_range(file, 0, 0, StartWriting);
+        if (!OperatingSystem.IsLinux() || sync_file_range(file, 0, 0, StartWriting) == 0)
+            return;
+
+        // The exception has no errno, because SQLite would retry after ENOSPC as if nothing were lost.
+        var error = (Errno)Marshal.GetLastPInvokeError();
+        if (error is Errno.InputOutput or Errno.NoSpace or Errno.QuotaExceeded)
+            throw new IOException($"data could not be written to the disk: {error.Text()}");
     }
 
     /// <summary>Call it after each write.</summary>
@@ -31,16 +37,23 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
             return;
 
         _pendingBytes = 0;
+        if (TryOpen() is { } handle)
+            Start(handle);
+    }
+
+    private SafeFileHandle? TryOpen()
+    {
         try
         {
-            Start(file());
+            return file();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The write has succeeded, so a file that can't be opened now must not fail it.
+            return null;
         }
     }
 
-    [LibraryImport("libc")]
+    [LibraryImport("libc", SetLastError = true)]
     private static partial int sync_file_range(SafeFileHandle file, long offset, long length, uint flags);
 }
