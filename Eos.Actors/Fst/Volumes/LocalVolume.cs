@@ -162,8 +162,8 @@ internal sealed class LocalVolume : IVolume
 
         public void StartWriteBack(long at, long length)
         {
-            if (OperatingSystem.IsLinux())
-                Posix.StartWriteBack(handle, at, length);
+            if (Writeback.TryStart(handle, at, length) is { } error)
+                throw new DiskFault(error, $"bytes could not be written out: {error.Text()}");
         }
 
         public void Dispose() => handle.Dispose();

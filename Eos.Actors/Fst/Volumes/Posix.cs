@@ -6,14 +6,13 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Fst;
 
 /// <summary>
-/// The few calls of the C library that .NET does not offer: reserving space, early write-back, inode counts.
+/// The few calls of the C library that .NET does not offer: reserving space, inode counts.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal static partial class Posix
 {
     private const int KeepSize = 1;
     private const int PunchHole = 2;
-    private const uint StartWriting = 2;
     private const nuint CloneRange = 0x4020940d;
 
     /// <summary>Reserves disk space without changing the length. False where the filesystem cannot.</summary>
@@ -39,19 +38,6 @@ internal static partial class Posix
         var isShared = ioctl(target, CloneRange, range) == 0;
         GC.KeepAlive(source);
         return isShared;
-    }
-
-    /// <summary>
-    /// Asks the kernel to write these bytes out soon, so that the final sync has little left to do. Nothing where the
-    /// filesystem cannot. Bytes that are lost here may be reported here alone.
-    /// </summary>
-    public static void StartWriteBack(SafeFileHandle file, long offset, long length)
-    {
-        if (sync_file_range(file, offset, length, StartWriting) == 0)
-            return;
-        var error = (Errno)Marshal.GetLastPInvokeError();
-        if (error is Errno.InputOutput or Errno.NoSpace or Errno.QuotaExceeded)
-            throw new DiskFault(error, $"bytes could not be written out: {error.Text()}");
     }
 
     /// <summary>
@@ -96,9 +82,6 @@ internal static partial class Posix
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fallocate(SafeFileHandle handle, int mode, long offset, long length);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int sync_file_range(SafeFileHandle handle, long offset, long length, uint flags);
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static unsafe partial int statvfs(string path, ulong* result);

@@ -20,13 +20,20 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
     /// <exception cref="IOException">Data may be lost, and a later sync may not report that.</exception>
     public static void Start(SafeFileHandle file)
     {
-        if (!OperatingSystem.IsLinux() || sync_file_range(file, 0, 0, StartWriting) == 0)
-            return;
-
         // The exception has no errno, because SQLite would retry after ENOSPC as if nothing were lost.
-        var error = (Errno)Marshal.GetLastPInvokeError();
-        if (error is Errno.InputOutput or Errno.NoSpace or Errno.QuotaExceeded)
+        if (TryStart(file, 0, 0) is { } error)
             throw new IOException($"data could not be written to the disk: {error.Text()}");
+    }
+
+    /// <param name="length">0: up to the end of the file.</param>
+    /// <returns>An error by which data may be lost. Null: it has started, or is not supported.</returns>
+    public static Errno? TryStart(SafeFileHandle file, long offset, long length)
+    {
+        if (!OperatingSystem.IsLinux() || sync_file_range(file, offset, length, StartWriting) == 0)
+            return null;
+
+        var error = (Errno)Marshal.GetLastPInvokeError();
+        return error is Errno.InputOutput or Errno.NoSpace or Errno.QuotaExceeded ? error : null;
     }
 
     /// <summary>Call it after each write.</summary>
