@@ -33,6 +33,9 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     public async Task OpenAsync(FuseRequest request)
     {
         var node = parts.Nodes[request.Node];
+        if (parts.StaleNames.NeedsLookup(node, request.Pid))
+            throw NodeTable.Gone();
+
         var flags = (OpenFlags)request.U32();
         if ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0)
             await ProcessLogin.RequireNoSecretAsync(request.Pid);

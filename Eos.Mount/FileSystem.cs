@@ -112,6 +112,7 @@ internal sealed class FileSystem
             Track(task);
         Track(_parts.Callers.CloseUnusedAsync());
         _shedder.Shed();
+        _parts.StaleNames.RemoveExpired();
         _parts.Save();
     }
 
@@ -147,6 +148,7 @@ internal sealed class FileSystem
     {
         NodeRow.NoteChanged(_parts.Nodes, _parts.Journal);
         _parts.Unanswered.Save(request, code, body);
+        _parts.StaleNames.NoteAnswer(request, (Errno)(-code));
     }
 
     private void Track(Task task)

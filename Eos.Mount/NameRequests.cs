@@ -224,8 +224,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             && parts.Leases.LifeOf(node, request.Caller) is { } life
         )
         {
-            node.Lookups++;
-            Nodes.NoteChange(node);
+            Nodes.CountLookup(node);
         }
         else if (parts.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
         {

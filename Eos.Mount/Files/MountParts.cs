@@ -47,6 +47,8 @@ internal sealed record MountParts(
 {
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
+    public StaleNames StaleNames { get; } = new(Options.Cache, BootClock.Instance);
+
     public Finder Finder => field ??= new Finder(Nodes, Leases, ShowMove);
 
     public Walker Walker => field ??= new Walker(Nodes, Finder, Options.Cache);

@@ -58,6 +58,12 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>How often the kernel was told of it, less what it has forgotten.</summary>
     public ulong Lookups { get; set; }
 
+    /// <summary>When the kernel was last told of it.</summary>
+    public Instant LookedUpAt { get; set; }
+
+    /// <summary>Null: the kernel knows it by its newest name only.</summary>
+    public FormerName? FormerName { get; set; }
+
     /// <summary>Its names, the newest last. Only a file with hard links has several.</summary>
     public List<(Node Parent, string Name)> Names { get; } = [];
 

@@ -83,11 +83,19 @@ internal sealed class NodeTable
             _byInode[Node.InodeOf(entry)] = node;
         }
 
-        node.Lookups++;
         node.IsRemoved = false; // it has come back from the recycle bin
         Learn(node, entry, askedAt);
         Name(node, parent, name);
+        CountLookup(node);
         return node;
+    }
+
+    /// <summary>The kernel is about to be told of the node, under its newest name.</summary>
+    public void CountLookup(Node node)
+    {
+        node.Lookups++;
+        node.LookedUpAt = BootClock.Instance.Now;
+        NoteChange(node);
     }
 
     /// <summary>The kernel is about to be told of a file that only this mount has.</summary>
@@ -137,6 +145,8 @@ internal sealed class NodeTable
         if (Unname((parent, name)) is not { } node)
             return;
 
+        if (node.FormerName?.Name == (parent, name))
+            node.FormerName = null;
         node.Place = null;
         node.IsRemoved = node.IsDirectory || node.Stored.OtherLinks == 0;
         if (!node.IsRemoved)
@@ -209,6 +219,7 @@ internal sealed class NodeTable
     /// <summary>Another client has removed or replaced the file.</summary>
     public void MarkRemoved(Node node)
     {
+        NoteFormerName(node);
         DropNames(node);
         (node.Place, node.IsRemoved) = (null, true);
     }
@@ -216,6 +227,7 @@ internal sealed class NodeTable
     /// <summary>The node was found elsewhere than its names say.</summary>
     public void Put(Node node, string place)
     {
+        NoteFormerName(node);
         DropNames(node);
         node.Place = place;
     }
@@ -223,6 +235,8 @@ internal sealed class NodeTable
     /// <summary>It has this name, which is now its newest.</summary>
     public void Name(Node node, Node parent, string name)
     {
+        if (node.Names is [.., var newest] && newest != (parent, name))
+            NoteFormerName(node);
         Unname((parent, name));
         NoteChange(node);
         if (node.IsDirectory || node.Stored.OtherLinks == 0)
@@ -243,6 +257,12 @@ internal sealed class NodeTable
         node.Names.Remove(name);
         NoteChange(node);
         return node;
+    }
+
+    private static void NoteFormerName(Node node)
+    {
+        if (node.Names is [.., var newest])
+            node.FormerName = new FormerName(newest, node.LookedUpAt);
     }
 
     /// <summary>

@@ -209,11 +209,43 @@ def unnamed():
     assert sorted(os.listdir(A)) == ["f", "taken"]
 
 
-def exchanged():
-    def exchange(one, other):
-        if ctypes.CDLL(None, use_errno=True).renameat2(-100, f"{A}/{one}".encode(), -100, f"{A}/{other}".encode(), 2):
-            raise OSError(ctypes.get_errno(), "renameat2")
+def exchange(one, other):
+    if ctypes.CDLL(None, use_errno=True).renameat2(-100, f"{A}/{one}".encode(), -100, f"{A}/{other}".encode(), 2):
+        raise OSError(ctypes.get_errno(), "renameat2")
 
+
+def rotated(mount):
+    """The kernel still has the old name of a file when it learns the new one."""
+    for name in "read", "rewritten", "open", "gone", "linked":
+        write(f"{A}/{name}", b"old")
+        if name == "linked":
+            os.link(f"{A}/{name}", f"{A}/link")
+        assert read(f"{mount}/{name}") == b"old"
+        file = os.open(f"{mount}/{name}", os.O_RDONLY) if name == "open" else None
+        os.rename(f"{A}/{name}", f"{A}/{name}.1")
+        if name != "gone":
+            write(f"{A}/{name}", b"new")
+        assert read(f"{mount}/{name}.1") == b"old", name
+        if name == "rewritten":
+            write(f"{mount}/{name}", b"mine")
+            assert (read(f"{A}/{name}"), read(f"{A}/{name}.1")) == (b"mine", b"old")
+        elif name == "gone":
+            fails(errno.ENOENT, read, f"{mount}/{name}")
+        else:
+            assert read(f"{mount}/{name}") == b"new", name
+        if file:
+            assert read(f"/proc/self/fd/{file}") == b"old"
+
+    # The modes differ, so the open of the first name has used its one retry when it finds the other file.
+    for name, mode in ("one", 0o600), ("two", 0o644):
+        write(f"{A}/{name}", name.encode())
+        os.chmod(f"{A}/{name}", mode)
+        assert read(f"{mount}/{name}") == name.encode()
+    exchange("one", "two")
+    assert (read(f"{mount}/one"), read(f"{mount}/two")) == (b"two", b"one")
+
+
+def exchanged():
     for name in "d", "e":
         os.mkdir(f"{A}/{name}")
         write(f"{A}/{name}/in", name.encode())

@@ -93,6 +93,10 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         eos.RunAsync($"{Calls} unnamed; {Calls} exchanged");
 
     [FuseFact("python3")]
+    public Task A_cached_name_does_not_open_a_file_that_was_renamed_elsewhere() =>
+        eos.RunAsync($"mkdir m; eos mount m --path $E --cache 60; {Calls} rotated $L/m; eos umount m");
+
+    [FuseFact("python3")]
     public Task Holes_are_found_on_every_mount_until_they_are_written() => eos.RunAsync($"{Calls} sparse");
 
     [FuseFact("python3")]
