@@ -247,7 +247,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (root is not null)
             RootPort = Listen(
                 root.PlaceOfNames(settings.Bind),
-                settings.Connections,
+                settings,
                 ForNames(RootLogOf(server), settings, root, logins.OfRoot!, client, callers, commands)
             );
         return ports.Plain?.Number ?? 0;
@@ -286,9 +286,10 @@ public sealed class HttpDoors : IAsyncDisposable
         };
     }
 
-    private int Listen(DefaultEndPoint place, ConnectionBudget budget, RootPort port)
+    private int Listen(DefaultEndPoint place, HttpSettings settings, RootPort port)
     {
-        var listener = new RootListener(place, port, budget, _stalled.WatchAsync);
+        var socket = place.Listen(settings.HasPortFallback);
+        var listener = new RootListener(socket, port, settings.Connections, _stalled.WatchAsync);
         _listeners.Add(listener);
         return listener.Port;
     }
@@ -338,7 +339,7 @@ public sealed class HttpDoors : IAsyncDisposable
         if (root is not null)
             RootFstPort = Listen(
                 root.PlaceOfFiles(settings.Bind),
-                settings.Connections,
+                settings,
                 ForFiles(RootLogOf(server), settings, root, data, files, handles)
             );
         return port.Number;

@@ -48,6 +48,9 @@ public sealed record HttpSettings(
     /// <summary>Browsers on other machines log in to the console by TLS only.</summary>
     internal bool ConsoleNeedsTls { get; init; } = true;
 
+    /// <summary>Whether a port that is in use is replaced by a free one, for all protocols.</summary>
+    internal bool HasPortFallback { get; init; }
+
     /// <summary>Whether the instance is its own certificate authority.</summary>
     internal bool HasOwnAuthority { get; init; }
 
@@ -113,6 +116,7 @@ public sealed record HttpSettings(
             Tls = s.Flag("enable-ssl") || isAutomatic ? tls : null,
             EncryptsContents = s.Flag("encrypt-contents") || isAutomatic,
             HasOwnAuthority = isAutomatic,
+            HasPortFallback = s.Flag("port-fallback"),
             TrustedProxies =
             [
                 .. s.Texts("trusted-proxies")

@@ -61,7 +61,8 @@ internal sealed class KestrelServers(
             // the thread of the pool that has received a request also serves it, and sends the answer
             sockets.UnsafePreferInlineScheduling = true;
             sockets.CreateBoundListenSocket = place =>
-                (place as DefaultEndPoint)?.Listen() ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
+                (place as DefaultEndPoint)?.Listen(settings.HasPortFallback)
+                ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
         });
         builder.Services.AddSingleton<IHostLifetime, WithoutSignals>();
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));

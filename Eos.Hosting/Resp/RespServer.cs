@@ -112,18 +112,20 @@ public sealed class RespServer : IAsyncDisposable
     )
     {
         var tls = settings.Tls is { } wanted ? new RespTls(wanted) : null;
+        var place = new DefaultEndPoint(IPAddress.Parse(settings.Bind), settings.Port, "eos.resp.port")
+        {
+            BindSetting = "eos.resp.bind",
+        };
         var options = new SocketTransportOptions
         {
             MaxReadBufferSize = SocketBuffer,
             MaxWriteBufferSize = SocketBuffer,
             UnsafePreferInlineScheduling = true,
             WaitForDataBeforeAllocatingBuffer = false, // 4 KiB for a connection, and one system call less for a request
-            CreateBoundListenSocket = Listen,
+            CreateBoundListenSocket = _ => Listen(place, settings.HasPortFallback),
         };
         var factory = new SocketTransportFactory(Options.Create(options), NullLoggerFactory.Instance);
-        var listener = await factory
-            .BindAsync(new IPEndPoint(IPAddress.Parse(settings.Bind), settings.Port), cancel)
-            .ConfigureAwait(false);
+        var listener = await factory.BindAsync(place, cancel).ConfigureAwait(false);
         var server = new RespServer(settings, group, clock, log, listener, tls);
         server._loops.Add(server.AcceptAsync());
         server._loops.Add(server.WatchAsync());
@@ -160,9 +162,9 @@ public sealed class RespServer : IAsyncDisposable
     internal void Report(Exception e, string what) => _log?.Error(e, what);
 
     /// <summary>A listening socket whose connections notice a dead machine at the other end.</summary>
-    private static Socket Listen(EndPoint at)
+    private static Socket Listen(DefaultEndPoint place, bool fallsBack)
     {
-        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(at);
+        var socket = place.Listen(fallsBack);
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         return socket;
     }

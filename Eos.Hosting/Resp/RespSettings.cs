@@ -64,6 +64,9 @@ public sealed record RespSettings(
     /// <summary>What its connections count against.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
+    /// <summary>Whether the port is replaced by a free one if it is in use.</summary>
+    internal bool HasPortFallback { get; init; }
+
     private const int MaxUnauthenticatedArguments = 10;
     private const int StrangersBytes = 16 << 10;
 
@@ -111,7 +114,10 @@ public sealed record RespSettings(
             s.Duration("write-timeout"),
             s.Duration("idle-timeout"),
             s.Duration("check-interval")
-        );
+        )
+        {
+            HasPortFallback = s.Flag("port-fallback"),
+        };
         Must(settings.Port is >= 0 and <= 65535, $"port is {settings.Port}: 0 .. 65535");
         Must(settings.MaxClients >= 1, "max-clients: 1 ..");
         Must(settings.BacklogCommands >= 1, "backlog-commands: 1 ..");

@@ -23,12 +23,11 @@ internal sealed class RootListener
     private readonly WatchConnection _watch;
     private readonly Task _accepting;
 
-    public RootListener(DefaultEndPoint place, RootPort port, ConnectionBudget budget, WatchConnection watch)
+    public RootListener(Socket socket, RootPort port, ConnectionBudget budget, WatchConnection watch)
     {
         _budget = new ConnectionBudget(port.Settings.MaxConnections, within: budget);
         _port = port;
         _watch = watch;
-        var socket = place.Listen();
         Port = ((IPEndPoint)socket.LocalEndPoint!).Port;
         _accepting = Task.Run(() => AcceptAsync(socket));
     }

@@ -206,6 +206,8 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         [
             $"{NodeSetup.PortKey}={TextFile.Read(node.Of("remoting.port"))}",
             .. Ports.Select(port => $"{port.Key}={PortFor(node, port.Argument, port.Default)}"),
+            "eos.http.port-fallback=on",
+            "eos.resp.port-fallback=on",
             "eos.gateway.replicas=2",
         ];
         if (Nodes.Count == 1)

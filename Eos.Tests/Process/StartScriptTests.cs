@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -34,6 +36,38 @@ public sealed class StartScriptTests : IDisposable
             stopped.Error,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task A_node_starts_although_outgoing_connections_use_the_ports_that_it_had()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var connections = ((string[])["http", "fst", "redis", "root", "rootfst", "dav", "s3"]).ToDictionary(
+            name => name,
+            _ => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
+        );
+        try
+        {
+            foreach (var socket in connections.Values)
+                await socket.ConnectAsync(server.LocalEndpoint);
+            var places = connections.Select(one => $"{one.Key}={one.Value.LocalEndPoint}").ToList();
+            Directory.CreateDirectory(_script.Of("data/node1"));
+            await File.WriteAllTextAsync(_script.Of("data/node1/node.ports"), $"node1 {string.Join(' ', places)}");
+
+            var outcome = await _script.RunAsync(
+                "./eos up --data data && echo stored | ./eos cp - /eos/dev/f && ./eos cat /eos/dev/f"
+            );
+
+            outcome.MustBe(Kernel.Errno.None, "\nstored\n");
+            var kept = await File.ReadAllTextAsync(_script.Of("data/node1/node.ports"));
+            Assert.Empty(kept.Split(' ').Intersect(places));
+        }
+        finally
+        {
+            foreach (var socket in connections.Values)
+                socket.Dispose();
+        }
     }
 
     [Fact]
