@@ -146,12 +146,10 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if (wanted.Size is { } size)
         {
             var writer = wanted.Handle is { } handle ? files[handle].Client : client;
-            if (!node.IsRemoved && wanted.Handle is not null)
-                await file.Hold.LocateAsync(writer, Rights.Write);
+            if (wanted.Handle is null)
+                await CheckTruncateByNameAsync(file, request);
             else if (!node.IsRemoved)
-                await parts.Finder.LocateAsync(node, writer, Rights.Write);
-            else if (wanted.Handle is null)
-                files.RequireAlikeOpen(file, client, reads: false, writes: true);
+                await file.Hold.LocateAsync(writer, Rights.Write);
             await file.TruncateAsync(writer, size, mayWait: wanted.Handle is not null);
             return;
         }
@@ -174,6 +172,18 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         }
 
         await ChangeAsync(node, request, Defer(file, client, wanted));
+    }
+
+    /// <summary>Like an open, `truncate` must not follow a file that was renamed elsewhere.</summary>
+    private async Task CheckTruncateByNameAsync(OpenFile file, FuseRequest request)
+    {
+        if (parts.StaleNames.NeedsLookup(file.Node, request.Pid))
+            throw NodeTable.Gone();
+
+        if (file.Node.IsRemoved)
+            files.RequireAlikeOpen(file, request.Caller, reads: false, writes: true);
+        else if (!await parts.Finder.IsAtItsNameAsync(file.Node, request.Caller, Rights.Write))
+            throw NodeTable.Gone();
     }
 
     /// <summary>Leaves a wider mode and the access time to the commit of a new file, as `tar` sets them.</summary>

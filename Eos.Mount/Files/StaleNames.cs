@@ -7,9 +7,9 @@ namespace Eos.Mount;
 internal sealed record FormerName((Node Parent, string Name) Name, Instant LookedUpAt);
 
 /// <summary>
-/// Keeps an open from reaching a file by a cached name that now belongs to another file. An open is checked against
-/// the file's newest name, and the kernel does not say which name it has used. After ESTALE it looks the path up again,
-/// but only once in each system call.
+/// Keeps `open` and `truncate` from reaching a file by a cached name that now belongs to another file. They are checked
+/// against the file's newest name, and the kernel does not say which name it has used. After ESTALE it looks the path
+/// up again, but only once in each system call.
 /// </summary>
 internal sealed class StaleNames(TimeSpan cache, IClock clock)
 {
@@ -29,7 +29,7 @@ internal sealed class StaleNames(TimeSpan cache, IClock clock)
     {
         if (error == Errno.Stale)
             _retrying[request.Pid] = clock.Now;
-        else if (request.Opcode is Opcode.Open or Opcode.Create || (request.Opcode == Opcode.Lookup && error != 0))
+        else if (EndsRetry(request.Opcode, error))
             _retrying.Remove(request.Pid);
     }
 
@@ -39,4 +39,7 @@ internal sealed class StaleNames(TimeSpan cache, IClock clock)
             if (clock.Now - since > MaxRetryTime)
                 _retrying.Remove(thread);
     }
+
+    private static bool EndsRetry(Opcode opcode, Errno error) =>
+        opcode is Opcode.Open or Opcode.Create or Opcode.SetAttributes || (opcode == Opcode.Lookup && error != 0);
 }

@@ -236,6 +236,16 @@ def rotated(mount):
         if file:
             assert read(f"/proc/self/fd/{file}") == b"old"
 
+    for name, knows_new_name in ("cut", False), ("cut-later", True):
+        write(f"{A}/{name}", b"old")
+        assert read(f"{mount}/{name}") == b"old"
+        os.rename(f"{A}/{name}", f"{A}/{name}.1")
+        write(f"{A}/{name}", b"new")
+        if knows_new_name:
+            os.stat(f"{mount}/{name}.1")
+        os.truncate(f"{mount}/{name}", 1)
+        assert (read(f"{A}/{name}"), read(f"{A}/{name}.1")) == (b"n", b"old"), name
+
     # The modes differ, so the open of the first name has used its one retry when it finds the other file.
     for name, mode in ("one", 0o600), ("two", 0o644):
         write(f"{A}/{name}", name.encode())

@@ -93,7 +93,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         eos.RunAsync($"{Calls} unnamed; {Calls} exchanged");
 
     [FuseFact("python3")]
-    public Task A_cached_name_does_not_open_a_file_that_was_renamed_elsewhere() =>
+    public Task A_cached_name_does_not_open_or_truncate_a_file_that_was_renamed_elsewhere() =>
         eos.RunAsync($"mkdir m; eos mount m --path $E --cache 60; {Calls} rotated $L/m; eos umount m");
 
     [FuseFact("python3")]
