@@ -64,6 +64,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
                 handle.File.Hold.Accept(handle.Client, held);
             else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
                 await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
+            await files.HoldForReadersAsync(handle.File);
             if (made is null && path is not null && path == NodeTable.PathOf(node))
                 parts.LeasedOpens.Note(handle, asked);
             if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
@@ -90,6 +91,8 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         using var buffer = MemoryPool<byte>.Shared.Rent(size);
         using var turn = await handle.File.Turns.TakeAsync();
         var read = await handle.File.ReadAsync(handle.Reader, offset, buffer.Memory[..size]);
+        if (offset + read >= handle.File.Length)
+            handle.File.Node.IsUnread = false;
         request.Answer(buffer.Memory.Span[..read]);
     }
 
@@ -258,6 +261,10 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
                 : throw NodeTable.Gone();
         }
 
+        // A reader of a small file takes no hold at first, so it must have the bytes before the file can be removed.
+        if (!handle.Writes && node is { IsUnread: true, Stored.Size: <= Fst.Capability.SmallBytes })
+            node.Cached = null;
+
         var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);
 
         // after ESTALE the kernel looks the name up again, but only once
@@ -302,7 +309,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         if (!handle.Writes && handle.File.Changes is null)
             await handle.File.BeginReadingAsync(handle.Reader);
         parts.Channel.ExpireAttributes(node.Id);
-        node.Cached = node.Stored;
+        (node.Cached, node.IsUnread) = (node.Stored, true);
         return false;
     }
 

@@ -82,6 +82,9 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The version of which the kernel may have bytes; null: they are not to be trusted.</summary>
     public Entry? Cached { get; set; }
 
+    /// <summary>The kernel has not read <see cref="Cached"/> to its end.</summary>
+    public bool IsUnread { get; set; }
+
     /// <summary>Null: no request uses its bytes, and no program has it open.</summary>
     public OpenFile? Open { get; set; }
 

@@ -187,7 +187,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         if (isExact)
         {
             parts.Leases.NoteOwn(node, changes.Writer);
-            node.Cached = node.Stored; // all its bytes have come through the kernel
+            (node.Cached, node.IsUnread) = (node.Stored, false); // all its bytes have come through the kernel
         }
 
         DropChanges();

@@ -96,6 +96,16 @@ internal sealed class OpenFiles(MountParts parts)
             throw new EosException(Errno.AccessDenied, "the file was removed, and another user has it open");
     }
 
+    /// <summary>Beside a writer, readers can't rely on the bytes that came with their open.</summary>
+    public async Task HoldForReadersAsync(OpenFile file)
+    {
+        if (file.Users == 1 || file.Node.IsRemoved || !_handles.Values.Any(one => one.File == file && one.Writes))
+            return;
+
+        foreach (var reader in file.Readers.ToList().Where(one => file.Hold.TicketOf(one.Client) is null))
+            await file.Hold.OpenAsync(reader.Client, Rights.Read);
+    }
+
     /// <summary>Nobody is told of a failure here: a program hears it from `close`, which comes before.</summary>
     public async Task CloseAsync(Handle handle)
     {

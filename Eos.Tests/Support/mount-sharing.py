@@ -209,6 +209,28 @@ def unnamed():
     assert sorted(os.listdir(A)) == ["f", "taken"]
 
 
+def unread():
+    """The kernel's cache lacks the bytes, after an earlier open or beside a writer."""
+    content = random.Random(2).randbytes(60_000)
+    for name, flags, length in ("write", os.O_WRONLY, 0), ("none", os.O_RDONLY, 0), ("head", os.O_RDONLY, 10):
+        write(f"{A}/{name}", content)
+        earlier = os.open(f"{B}/{name}", flags)
+        if length:
+            os.read(earlier, length)
+        os.close(earlier)
+        with open(f"{B}/{name}", "rb") as file:
+            os.remove(f"{A}/{name}")
+            assert file.read() == content, name
+
+    for modes in ("ab", "rb"), ("rb", "ab"):
+        write(f"{A}/log", b"old")
+        files = {mode: open(f"{B}/log", mode, buffering=0) for mode in modes}
+        files["ab"].write(b"new")
+        os.remove(f"{A}/log")
+        files["ab"].close()
+        assert files["rb"].read() == b"oldnew", modes
+
+
 def exchange(one, other):
     if ctypes.CDLL(None, use_errno=True).renameat2(-100, f"{A}/{one}".encode(), -100, f"{A}/{other}".encode(), 2):
         raise OSError(ctypes.get_errno(), "renameat2")

@@ -97,6 +97,9 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         eos.RunAsync($"mkdir m; eos mount m --path $E --cache 60; {Calls} rotated $L/m; eos umount m");
 
     [FuseFact("python3")]
+    public Task A_small_file_can_be_read_if_it_is_removed_just_after_its_open() => eos.RunAsync($"{Calls} unread");
+
+    [FuseFact("python3")]
     public Task Holes_are_found_on_every_mount_until_they_are_written() => eos.RunAsync($"{Calls} sparse");
 
     [FuseFact("python3")]
