@@ -45,6 +45,9 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// </summary>
     internal Func<Redirect, Stream, Task<Stored>?>? StoreHere { get; init; }
 
+    /// <summary>Is called after each successful open, before the bytes are sent.</summary>
+    internal Action? OnOpened { get; init; }
+
     /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
     public FileId? Replaces { get; init; }
 

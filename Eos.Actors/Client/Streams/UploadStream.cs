@@ -30,6 +30,7 @@ public sealed class UploadStream : Stream
         )
     );
     private readonly CancellationTokenSource _discarded = new();
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly EosClient _client;
     private readonly string _path;
     private readonly PutOptions _options;
@@ -43,7 +44,7 @@ public sealed class UploadStream : Stream
     {
         _client = client;
         _path = path;
-        _options = options;
+        _options = options with { OnOpened = () => _opened.TrySetResult() };
     }
 
     /// <inheritdoc/>
@@ -175,7 +176,10 @@ public sealed class UploadStream : Stream
 
     private async Task SendAsync(CancellationToken cancel)
     {
-        _upload ??= UploadAsync(_options.Size);
+        // If the stream were discarded during its open, that open could arrive late and supersede the next upload.
+        if (_upload is null)
+            await Task.WhenAny(_upload = UploadAsync(_options.Size), _opened.Task).WaitAsync(cancel);
+
         _sentAt = BootClock.Instance.Now;
         if ((await _pipe.Writer.FlushAsync(cancel)).IsCompleted)
             await _upload; // throws why it has ended

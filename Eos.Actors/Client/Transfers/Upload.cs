@@ -45,6 +45,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             try
             {
                 _tried.Add(redirect.File);
+                wanted.OnOpened?.Invoke();
                 var length = wanted.Opening == Opening.Join ? null : wanted.Size; // a join sends the names of its parts
                 return await (
                     wanted.StoreHere?.Invoke(redirect, source)

@@ -93,6 +93,31 @@ public sealed class StreamTests(SharedInstance instance)
     }
 
     [Fact]
+    public async Task A_discarded_upload_does_not_supersede_the_next_one()
+    {
+        var path = $"{await instance.NewDirectoryAsync()}/file";
+        var bytes = Bytes(Mebibyte);
+        for (var round = 0; round < 50; round++)
+        {
+            await using var next = await Files.CreateAsync(path);
+            await using (var discarded = await Files.CreateAsync(path))
+                await discarded.WriteAsync(bytes);
+            await next.WriteAsync("new"u8.ToArray());
+            Assert.Equal(3ul, (await next.CommitAsync()).Size);
+        }
+    }
+
+    [Fact]
+    public async Task The_write_that_starts_an_upload_waits_for_its_open()
+    {
+        var folder = await instance.NewDirectoryAsync();
+        await using var output = await Files.CreateAsync($"{folder}/file");
+        await Files.MakeDirectoryAsync($"{folder}/file");
+
+        Assert.Equal(Errno.IsADirectory, await ErrnoOfAsync(() => output.WriteAsync(Bytes(Mebibyte)).AsTask()));
+    }
+
+    [Fact]
     public async Task A_file_that_may_not_be_created_is_refused_at_once()
     {
         var folder = await instance.NewDirectoryAsync();
