@@ -125,7 +125,13 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
     {
         var bytes = HttpFiles.Bytes(3, 50_000_000);
         await File.WriteAllBytesAsync(_folder.Of("f"), bytes);
-        var writing = Tools.TryCopyAsync(
+        // The client tries once in each window, and must keep trying for as long as a node may take to start.
+        var retrying = new XRootDTools(
+            Nodes[0].Status.Values["root"],
+            ("XRD_CONNECTIONWINDOW", "15"),
+            ("XRD_CONNECTIONRETRY", "8")
+        );
+        var writing = retrying.TryCopyAsync(
             "-C",
             "adler32",
             _folder.Of("f"),
