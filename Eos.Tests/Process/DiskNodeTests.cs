@@ -182,7 +182,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
 
     private EosProcess Add(string roles)
     {
-        var node = new EosProcess(new TemporaryFolder(), $"node{_nodes.Count + 1}");
+        var node = new EosProcess($"node{_nodes.Count + 1}");
         Directory.CreateDirectory(node.Data);
         if (_nodes.Count == 0)
             Keytab.OpenOrCreate(node.Keytab);

@@ -18,7 +18,6 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     private const int Writers = 4;
     private const int FilesAfterKill = 24;
     private static readonly FsId VictimFs = new(Victim + 1);
-    private readonly TemporaryFolder _folder = new();
     private readonly int[] _remoting = FreePort.Take(Nodes);
     private readonly List<EosProcess> _nodes = [];
     private readonly ConcurrentDictionary<string, int> _written = new();
@@ -28,7 +27,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     {
         for (var i = 0; i < Nodes; i++)
         {
-            _nodes.Add(new EosProcess(_folder, $"node{i + 1}"));
+            _nodes.Add(new EosProcess($"node{i + 1}"));
             Directory.CreateDirectory(_nodes[i].Data);
         }
         Keytab.OpenOrCreate(_nodes[0].Keytab);

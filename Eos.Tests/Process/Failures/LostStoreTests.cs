@@ -90,7 +90,7 @@ public sealed class LostStoreTests : IDisposable
     public async Task A_node_with_disks_only_keeps_the_backups_of_a_member_and_refuses_another_store()
     {
         await using var member = new EosProcess();
-        await using var disks = new EosProcess(new TemporaryFolder(), "node2");
+        await using var disks = new EosProcess("node2");
         string[] memberOptions =
         [
             "--roles",

@@ -12,11 +12,10 @@ public sealed class PausedNodeTests : IAsyncLifetime
     private const int Directories = 12;
     private const int FilesEach = 5;
 
-    private readonly TemporaryFolder _folder = new();
     private readonly EosProcess[] _nodes;
     private readonly HttpClient _http = OwnHttp.Client();
 
-    public PausedNodeTests() => _nodes = [.. Enumerable.Range(1, 3).Select(n => new EosProcess(_folder, $"node{n}"))];
+    public PausedNodeTests() => _nodes = [.. Enumerable.Range(1, 3).Select(n => new EosProcess($"node{n}"))];
 
     public async Task InitializeAsync()
     {

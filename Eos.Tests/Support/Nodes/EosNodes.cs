@@ -33,9 +33,7 @@ internal sealed class EosNodes : IAsyncDisposable
         _rootPorts = FreePort.Take(count);
         _nodes =
         [
-            .. Enumerable
-                .Range(1, count)
-                .Select(i => new EosProcess(new TemporaryFolder(), $"node{i}") { Environment = environment(i - 1) }),
+            .. Enumerable.Range(1, count).Select(i => new EosProcess($"node{i}") { Environment = environment(i - 1) }),
         ];
         foreach (var node in _nodes)
         {

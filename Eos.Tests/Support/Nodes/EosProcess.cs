@@ -5,19 +5,17 @@ namespace Eos.Tests.Support;
 /// <summary>
 /// A real node in a process of its own, on a temporary folder and free ports; killed and deleted in the end.
 /// </summary>
-internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDisposable
+internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 {
     public const string ThisBuild = "Eos.Host.dll";
 
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
+    private readonly TemporaryFolder _folder = new();
     private readonly List<string> _log = [];
     private System.Diagnostics.Process? _process;
     private CommandLineInProcess? _line;
 
-    public EosProcess()
-        : this(new TemporaryFolder(), "node1") { }
-
-    public string Data => Path.Combine(folder.Path, name);
+    public string Data => Path.Combine(_folder.Path, name);
     public string Name => name;
     public string Keytab => Path.Combine(Data, "keytab");
     public NodeStatus Status { get; private set; } = new(new Dictionary<string, string>());
@@ -31,7 +29,7 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
     public int Pid => _process!.Id;
 
     /// <summary>Files for a test to use, beside the node's.</summary>
-    public string Scratch(string file) => Path.Combine(folder.Path, file);
+    public string Scratch(string file) => Path.Combine(_folder.Path, file);
 
     public static async Task<EosProcess> StartedAsync(params string[] more)
     {
@@ -128,7 +126,7 @@ internal sealed class EosProcess(TemporaryFolder folder, string name) : IAsyncDi
         if (_process is { HasExited: false })
             await KillAsync();
         _process?.Dispose();
-        folder.Dispose();
+        _folder.Dispose();
     }
 
     public string Log => LastLines(60);
