@@ -106,6 +106,10 @@ public sealed class UploadStream : Stream
                 if (_written % PieceSize == 0 || IsSendDue)
                     await SendAsync(cancellationToken);
             }
+
+            // If the stream were discarded during its open, that open could arrive late and supersede the next upload.
+            if (_upload is not null && !_opened.Task.IsCompleted)
+                await await Task.WhenAny(_upload, _opened.Task).WaitAsync(cancellationToken);
         }
         catch (Exception failure)
         {
@@ -176,10 +180,7 @@ public sealed class UploadStream : Stream
 
     private async Task SendAsync(CancellationToken cancel)
     {
-        // If the stream were discarded during its open, that open could arrive late and supersede the next upload.
-        if (_upload is null)
-            await Task.WhenAny(_upload = UploadAsync(_options.Size), _opened.Task).WaitAsync(cancel);
-
+        _upload ??= UploadAsync(_options.Size);
         _sentAt = BootClock.Instance.Now;
         if ((await _pipe.Writer.FlushAsync(cancel)).IsCompleted)
             await _upload; // throws why it has ended
