@@ -14,11 +14,9 @@ public sealed class LargeFileTests(ITestOutputHelper output)
     /// <summary>1 GiB when everything is to run.</summary>
     private static int Blocks => Environment.GetEnvironmentVariable("EOS_TEST_ALL") == "1" ? 1024 : 256;
 
-    [Fact]
+    [LinuxFact]
     public async Task Memory_does_not_grow_with_the_file()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         await using var node = await EosProcess.StartedAsync();
         using var http = new HttpFiles();
         for (var i = 0; i < 3; i++)

@@ -29,11 +29,9 @@ internal static class Child
             dll
         );
 
-    /// <summary>Why a test that needs these programs can't run; null if it can, or must.</summary>
+    /// <summary>Returns the text, as the reason to skip a test, if a program is missing; otherwise null.</summary>
     public static string? Missing(string text, params string[] programs)
     {
-        if (Environment.GetEnvironmentVariable("EOS_TEST_ALL") == "1")
-            return null;
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
         return programs.All(program => folders.Any(folder => File.Exists(Path.Combine(folder, program)))) ? null : text;
     }

@@ -3,7 +3,7 @@ using Eos.Kernel;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A test that has a C compiler make something to preload: skipped without one, unless everything is to run.
+/// A test that has a C compiler make something to preload: skipped without one.
 /// </summary>
 public sealed class CompilerFactAttribute : FactAttribute
 {

@@ -72,11 +72,9 @@ public sealed class StableStorageTests : IDisposable
         StableStorage.CreateFolder("/");
     }
 
-    [Fact]
+    [LinuxFact]
     public void A_folder_that_is_not_there_can_not_be_synced()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         Assert.Equal(
             (int)Errno.NoEntry,
             Assert.ThrowsAny<IOException>(() => StableStorage.FlushFolder(_folder.Of("none"))).HResult

@@ -208,7 +208,7 @@ public sealed class MountFactAttribute : FactAttribute
 {
     public MountFactAttribute() =>
         Skip =
-            Environment.UserName == "root" && File.Exists("/dev/fuse")
+            MountedInstance.CanMount
                 ? Child.Missing("needs the Debian package xrootd-fuse", "xrootdfs")
-                : "needs root and /dev/fuse";
+                : "needs root with the right to mount, and /dev/fuse";
 }

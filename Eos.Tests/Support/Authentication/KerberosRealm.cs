@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs Kerberos and xrdcp: skipped without them, unless everything is to run.</summary>
+/// <summary>A test that needs Kerberos and xrdcp: skipped without them.</summary>
 public sealed class KerberosFactAttribute : FactAttribute
 {
     public KerberosFactAttribute() =>

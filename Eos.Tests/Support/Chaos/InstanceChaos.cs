@@ -25,7 +25,7 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
         await using var nodes = new QdbProcesses(
             Nodes,
             ["eos.gateway.replicas=2", "eos.raft.keep-entries=20000", "akka.loglevel=INFO"],
-            smallDisk: Environment.UserName == "root" ? 512 : 0,
+            smallDisk: TinyMount.CanMount ? 512 : 0,
             roles: "qdb,mgm,fst"
         );
         tell($"seed {seed}");

@@ -26,8 +26,8 @@ internal static class ProcessChaos
 
     public static async Task<Result> RunAsync(int nodes, TimeSpan time, int seed, Action<string> tell)
     {
-        var root = Environment.UserName == "root";
-        await using var group = new QdbProcesses(nodes, ["eos.raft.keep-entries=20000"], smallDisk: root ? 512 : 0);
+        var smallDisk = TinyMount.CanMount ? 512 : 0;
+        await using var group = new QdbProcesses(nodes, ["eos.raft.keep-entries=20000"], smallDisk: smallDisk);
         var clock = Stopwatch.StartNew();
         await group.StartAsync();
         tell(

@@ -3,7 +3,7 @@ using PuppeteerSharp;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs Chromium: skipped without it, unless everything is to run.</summary>
+/// <summary>A test that needs Chromium: skipped without it.</summary>
 public sealed class ChromiumFactAttribute : FactAttribute
 {
     public ChromiumFactAttribute() => Skip = Child.Missing("needs Chromium (Debian package chromium)", "chromium");

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs curl: skipped without it, unless everything is to run.</summary>
+/// <summary>A test that needs curl: skipped without it.</summary>
 public sealed class CurlFactAttribute : FactAttribute
 {
     public CurlFactAttribute() => Skip = Curl.Missing;

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs xrdcp and xrdfs: skipped without them, unless everything is to run.</summary>
+/// <summary>A test that needs xrdcp and xrdfs: skipped without them.</summary>
 public sealed class XRootDFactAttribute : FactAttribute
 {
     public XRootDFactAttribute() => Skip = Missing;

@@ -4,7 +4,9 @@ namespace Eos.Tests.Support;
 public sealed class ThinDiskFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Reason = new(() =>
-        ThinDisk.Run("losetup", "-f").Length == 0 ? null : "needs root and loop devices"
+        TinyMount.CanCreate(() => new ThinDisk(8))
+            ? null
+            : "needs root with the right to mount, loop devices, mkfs.ext4 and a writable /sys"
     );
 
     public ThinDiskFactAttribute() => Skip = Reason.Value;
@@ -26,27 +28,19 @@ public sealed class ThinDisk : IDisposable
     /// <param name="megabytes">What it has; it promises ten times as much.</param>
     public ThinDisk(int megabytes)
     {
-        _backing = new TinyMount(megabytes);
-        using (var image = File.Create(Image))
-            image.SetLength((long)megabytes * 10 << 20);
-        Must(
-            Run(
-                "mkfs.ext4",
-                "-q",
-                "-m",
-                "0",
-                "-b",
-                $"{Block}",
-                "-O",
-                "^has_journal",
-                "-E",
-                "lazy_itable_init=0,nodiscard",
-                "-N",
-                "2000",
-                Image
-            )
-        ); // a journal without room would end it all
-        Mount();
+        try
+        {
+            _backing = new TinyMount(megabytes);
+            Format(megabytes * 10);
+            Mount();
+        }
+        catch
+        {
+            _ = Run("umount", "-l", Path); // This fails if the disk was not mounted yet.
+            _folder.Dispose();
+            _backing?.Dispose();
+            throw;
+        }
     }
 
     public string Path => _folder.Path;
@@ -77,17 +71,16 @@ public sealed class ThinDisk : IDisposable
         _backing.Dispose();
     }
 
-    /// <summary>What went wrong, "" if nothing.</summary>
-    internal static string Run(string program, params string[] args)
+    private static string Run(string program, params string[] args) => TinyMount.Run(program, args);
+
+    private void Format(int megabytes)
     {
-        try
-        {
-            return TinyMount.Run(program, args);
-        }
-        catch (System.ComponentModel.Win32Exception missing)
-        {
-            return missing.Message;
-        }
+        using (var image = File.Create(Image))
+            image.SetLength((long)megabytes << 20);
+
+        // A journal without free space would make the whole filesystem fail.
+        string[] options = ["-O", "^has_journal", "-E", "lazy_itable_init=0,nodiscard", "-N", "2000"];
+        Must(Run("mkfs.ext4", ["-q", "-m", "0", "-b", $"{Block}", .. options, Image]));
     }
 
     private void Mount()

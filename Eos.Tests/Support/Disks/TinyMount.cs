@@ -5,13 +5,8 @@ namespace Eos.Tests.Support;
 /// <summary>A test that needs a small filesystem that can be full: mounting one takes root.</summary>
 public sealed class FullDiskFactAttribute : FactAttribute
 {
-    public FullDiskFactAttribute()
-    {
-        if (Environment.GetEnvironmentVariable("EOS_TEST_ALL") == "1")
-            return;
-        if (!OperatingSystem.IsLinux() || Environment.UserName != "root")
-            Skip = "needs root on Linux, to mount a small tmpfs";
-    }
+    public FullDiskFactAttribute() =>
+        Skip = TinyMount.CanMount ? null : "needs root with the right to mount, for a small tmpfs";
 
     public bool NeedsXfs
     {
@@ -19,11 +14,7 @@ public sealed class FullDiskFactAttribute : FactAttribute
         set
         {
             field = value;
-            var hasXfs =
-                File.Exists("/sbin/mkfs.xfs")
-                && File.Exists("/dev/loop-control")
-                && File.ReadAllText("/proc/filesystems").Contains("xfs");
-            Skip ??= hasXfs ? null : "needs loop devices, XFS and the Debian package xfsprogs";
+            Skip ??= !value || TinyMount.CanMountXfs ? null : "needs loop devices, XFS and the Debian package xfsprogs";
         }
     }
 
@@ -41,14 +32,17 @@ public sealed class FullDiskFactAttribute : FactAttribute
 /// <summary>A filesystem of a few megabytes.</summary>
 public sealed class TinyMount : IDisposable
 {
+    private static readonly Lazy<bool> TmpfsProbe = new(() => CanCreate(() => new TinyMount(1)));
+    private static readonly Lazy<bool> XfsProbe = new(() => CanCreate(Xfs));
+
     private readonly TemporaryFolder _folder = new();
     private readonly TemporaryFolder? _image;
 
     /// <summary>A tmpfs.</summary>
     public TinyMount(int megabytes)
     {
-        Must(Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "tmpfs", _folder.Path));
         Kind = "tmpfs";
+        Prepare("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "tmpfs", _folder.Path);
     }
 
     private TinyMount(TemporaryFolder image, int megabytes, string kind = "ext4")
@@ -58,9 +52,17 @@ public sealed class TinyMount : IDisposable
         var file = image.Of("disk");
         using (var disk = File.Create(file))
             disk.SetLength((long)megabytes << 20);
-        Must(kind == "ext4" ? Run("mkfs.ext4", "-q", "-m", "0", file) : Run($"mkfs.{kind}", "-q", file));
-        Must(Run("mount", "-o", "loop", file, _folder.Path));
+        if (kind == "ext4")
+            Prepare("mkfs.ext4", "-q", "-m", "0", file);
+        else
+            Prepare($"mkfs.{kind}", "-q", file);
+        Prepare("mount", "-o", "loop", file, _folder.Path);
     }
+
+    /// <summary>Found by mounting once, because root lacks that right in most containers.</summary>
+    public static bool CanMount => TmpfsProbe.Value;
+
+    public static bool CanMountXfs => XfsProbe.Value;
 
     public string Path => _folder.Path;
 
@@ -70,14 +72,12 @@ public sealed class TinyMount : IDisposable
     /// <summary>A disk: ext4 on a loop device, or a tmpfs where there are no loop devices.</summary>
     public static TinyMount Disk(int megabytes)
     {
-        var image = new TemporaryFolder();
         try
         {
-            return new TinyMount(image, megabytes);
+            return new TinyMount(new TemporaryFolder(), megabytes);
         }
-        catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (InvalidOperationException)
         {
-            image.Dispose();
             return new TinyMount(megabytes);
         }
     }
@@ -118,12 +118,46 @@ public sealed class TinyMount : IDisposable
             throw new InvalidOperationException(failure);
     }
 
+    /// <summary>Creates a disk and removes it again. Returns false if this machine does not allow that.</summary>
+    internal static bool CanCreate(Func<IDisposable> create)
+    {
+        try
+        {
+            create().Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is InvalidOperationException or IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>What went wrong, "" if nothing.</summary>
     internal static string Run(string command, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(command, arguments) { RedirectStandardError = true })!;
-        var said = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? "" : $"{command} {string.Join(' ', arguments)}: {said}";
+        try
+        {
+            var start = new ProcessStartInfo(command, arguments) { RedirectStandardError = true };
+            using var process = Process.Start(start)!;
+            var said = process.StandardError.ReadToEnd();
+            process.WaitForExit();
+            return process.ExitCode == 0 ? "" : $"{command} {string.Join(' ', arguments)}: {said}";
+        }
+        catch (System.ComponentModel.Win32Exception missing)
+        {
+            return missing.Message;
+        }
+    }
+
+    /// <summary>Runs a step of a constructor, and removes the folders if it fails.</summary>
+    private void Prepare(string command, params string[] arguments)
+    {
+        var failure = Run(command, arguments);
+        if (failure.Length == 0)
+            return;
+
+        _folder.Dispose();
+        _image?.Dispose();
+        throw new InvalidOperationException(failure);
     }
 }

@@ -1,7 +1,7 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A test that needs redis-cli and redis-benchmark: skipped without them, unless everything is to run.
+/// A test that needs redis-cli and redis-benchmark: skipped without them.
 /// </summary>
 public sealed class RedisToolsFactAttribute : FactAttribute
 {

@@ -9,7 +9,7 @@ public sealed class FuseFactAttribute : FactAttribute
                 $"needs the programs {string.Join(", ", ["fusermount3", .. programs])}",
                 ["fusermount3", .. programs]
             )
-            : "needs root and /dev/fuse";
+            : "needs root with the right to mount, and /dev/fuse";
 
     /// <summary>On an older version of Linux the test is reported as not run.</summary>
     public string MinKernel
@@ -19,7 +19,7 @@ public sealed class FuseFactAttribute : FactAttribute
         {
             field = value;
             if (Environment.OSVersion.Version < Version.Parse(value))
-                Skip ??= $"needs Linux {value}";
+                Skip ??= $"not supported here: needs Linux {value}";
         }
     } = "";
 }
@@ -39,7 +39,7 @@ public sealed class MountedInstance : IAsyncLifetime
 
     private StartScript? _script;
 
-    public static bool CanMount { get; } = Environment.IsPrivilegedProcess && CanOpenDevice();
+    public static bool CanMount { get; } = Environment.IsPrivilegedProcess && TryMount();
 
     public async Task InitializeAsync()
     {
@@ -95,17 +95,14 @@ public sealed class MountedInstance : IAsyncLifetime
             """
         );
 
-    private static bool CanOpenDevice()
+    /// <summary>Mounts a FUSE filesystem in a mount namespace of its own, which ends with the command.</summary>
+    private static bool TryMount()
     {
-        try
-        {
-            File.OpenHandle("/dev/fuse", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
+        const string script = """
+            exec 3<>/dev/fuse && mount -cin -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 probe "$0"
+            """;
+        using var folder = new TemporaryFolder();
+        return TinyMount.Run("timeout", "-s", "KILL", "60", "unshare", "-m", "sh", "-c", script, folder.Path) is "";
     }
 
     private async Task<string> RunScriptAsync(string text)

@@ -1,5 +1,6 @@
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Identity;
 
@@ -39,11 +40,9 @@ public sealed class UserBookTests
         );
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task The_system_knows_root_with_his_groups_and_nobody_with_a_number_that_is_free()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         var root = await SystemUsers.FindAsync(0, TimeSpan.FromSeconds(60));
         Assert.Equal(("root", 0u, 0u), (root!.Name, root.Uid, root.Groups[0].Gid));
         Assert.Null(await SystemUsers.FindAsync(4_000_000_123, TimeSpan.FromSeconds(60)));

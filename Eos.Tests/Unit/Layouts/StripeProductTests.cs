@@ -75,7 +75,7 @@ public class StripeProductTests
         where TField : IFieldVectors<TVector>
     {
         public VectorFactAttribute() =>
-            Skip = TField.IsSupported ? null : $"this processor has no {typeof(TField).Name}";
+            Skip = TField.IsSupported ? null : $"not supported here: this processor has no {typeof(TField).Name}";
     }
 
     /// <summary>As the manual of the processor defines GF2P8AFFINEQB.</summary>

@@ -128,16 +128,17 @@ public class AuthenticationTests
             new Password(RespDouble.SettingsOf(settings)).Serves(new IPEndPoint(IPAddress.Parse(from), 1))
         );
 
-    [Fact]
+    [LinuxFact]
     public async Task A_password_is_long_and_its_file_is_private()
     {
         await Assert.ThrowsAsync<ConfigurationException>(() => RespDouble.StartAsync("password = short"));
         using var folder = new TemporaryFolder();
         var file = Path.Combine(folder.Path, "password");
         await File.WriteAllTextAsync(file, Secret + "\n");
-        await Assert.ThrowsAsync<ConfigurationException>(() => RespDouble.StartAsync($"password-file = \"{file}\""));
         if (OperatingSystem.IsWindows())
             return;
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+        await Assert.ThrowsAsync<ConfigurationException>(() => RespDouble.StartAsync($"password-file = \"{file}\""));
         File.SetUnixFileMode(file, UnixFileMode.UserRead);
         await using var endpoint = await RespDouble.StartAsync(
             $"password-file = \"{file}\", require-password-for-localhost = on"
