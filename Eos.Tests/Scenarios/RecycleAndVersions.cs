@@ -56,8 +56,10 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
             line => line.Contains("lifetime=172800", StringComparison.Ordinal),
             "the lifetime"
         );
-        await Fails("recycle config --lifetime 10");
+        await Fails(Errno.Invalid, "recycle config --lifetime 10");
+        await Fails(Errno.Invalid, "recycle config --lifetime 3d --ratio 1.5");
         await Fails(Errno.NotPermitted, "-r 3 3 recycle config --lifetime 3d");
+        Assert.Matches(@"\blifetime=172800\b", await Ok("recycle -m"));
     }
 
     [Fact]

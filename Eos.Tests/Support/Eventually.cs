@@ -57,7 +57,7 @@ public static class Eventually
     private static async Task<bool> PauseAsync(TimeSpan waited, CancellationToken cancel)
     {
         using var timer = new PeriodicTimer(
-            TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 10, 25, 200))
+            TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 10, 25, 500))
         );
         return await timer.WaitForNextTickAsync(cancel);
     }

@@ -63,10 +63,11 @@ def truncates():
             first = os.open(f"{A}/{name}", os.O_WRONLY | append | os.O_TRUNC * (how != "length"))
             if how == "length":
                 os.ftruncate(first, 4096)
-            deadline = time.monotonic() + 20
+            deadline, pause = time.monotonic() + 20, 0.1
             while waits and len(read(f"{B}/{name}")) > 4096:
                 assert time.monotonic() < deadline, name
-                time.sleep(0.1)
+                time.sleep(pause)
+                pause = min(pause * 1.3, 1)
             second = os.open(f"{B}/{name}", os.O_WRONLY | append)
             os.pwrite(second, theirs, 4096)
             os.fsync(second)

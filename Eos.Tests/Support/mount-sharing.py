@@ -78,8 +78,10 @@ def followed():
         random.Random(line).choice(writers).write(line)
         seen += follower.read()
     deadline = time.monotonic() + 20  # less than the time after which buffered writes are committed anyway
+    pause = 0.05
     while len(seen) < len(b"".join(lines)) and time.monotonic() < deadline:
-        time.sleep(0.05)
+        time.sleep(pause)
+        pause = min(pause * 1.3, 1)
         seen += follower.read()
     assert seen == b"".join(lines), seen
 

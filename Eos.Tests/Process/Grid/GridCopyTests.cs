@@ -200,14 +200,14 @@ public sealed class GridCopyTests(GridSites grid)
             """
             curl -sN -H "Authorization: Bearer $TOKEN" -X COPY -H "Source: $WEB/endless" $HERE/endless > markers &
             trap "kill $! || true" EXIT
-            until [ $(grep -c 'Transferred: 13' markers) -ge 3 ]; do kill -0 $!; sleep 0.1; done
+            until [ $(grep -c 'Transferred: 13' markers) -ge 3 ]; do kill -0 $!; backoff; done
             copy 503 -H "Source: $WEB/none" $HERE/second; has max-running
             """
         );
 
         await isLeft.Task.WaitAsync(Eventually.Timeout);
         await RunAsync(
-            """until copy 404 -H "Source: $WEB/none" $HERE/second; do sleep 0.1; done; own 404 $HERE/endless"""
+            """until copy 404 -H "Source: $WEB/none" $HERE/second; do backoff; done; own 404 $HERE/endless"""
         );
     }
 

@@ -81,6 +81,7 @@ public sealed class GridSites : IAsyncLifetime
     internal async Task<string> RunAsync(string script, params (string, string?)[] more)
     {
         using var folder = new TemporaryFolder();
+        var checks = RepositoryFile.Path("Eos.Tests/Support/checks.sh");
         var functions = """
             status() { got=$(curl -sSL -o body -D head -w '%{http_code}' "${@:2}"); cat body >&2; [ $got = $1 ]; }
             has() { grep -qi -- "$1" head body; }
@@ -90,7 +91,7 @@ public sealed class GridSites : IAsyncLifetime
             """;
         var outcome = await Child.RunAsync(
             "/bin/bash",
-            ["-exo", "pipefail", "-c", $"cd '{folder.Path}'\n{functions}\n{script}"],
+            ["-exo", "pipefail", "-c", $"source '{checks}'\ncd '{folder.Path}'\n{functions}\n{script}"],
             [.. Variables, ("HOME", folder.Path), .. more]
         );
         Assert.True(outcome.Code == 0, $"{outcome}\n{Here.Log}\n{Far.Log}");

@@ -63,7 +63,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
             echo text > $A/f; for _ in $(seq 10); do as 4078 cat $A/f; sleep 0.1; done
             eos space config default space.wfe=on; trap 'eos space config default space.wfe=off' EXIT
             eos attr set sys.workflow.sync::open.default=bash:missing $E; sleep 1
-            is "" "$(as 4078 cat $A/f || true)$(as 4078 cat $A/f || true)"
+            refused() { ! as 4078 cat $A/f; }; silent refused; silent refused
             """
         );
 
@@ -105,10 +105,10 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
             kill -STOP $worker; eos rm $E/d/f; sleep 2; kill -CONT $worker
             fails 'No such file' stat m/d/f
 
-            eos fusex dropcaps $id; is "" "$(eos fusex caps $id -m)"
+            eos fusex dropcaps $id; silent eos fusex caps $id -m
             fails 'no node knows' eos fusex evict 1; fails 'no id of a mount' eos fusex dropcaps all
             exec 3> m/l; flock 3; eos fusex droplocks $E/l; flock -n $B/l true; exec 3>&-
-            eos fusex evict $id 'for repairs'; wait $server; grep 'evicted it: for repairs' log; is "" "$(ls m)"
+            eos fusex evict $id 'for repairs'; wait $server; grep 'evicted it: for repairs' log; silent ls m
             """
         );
 }

@@ -20,10 +20,10 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             soon eos cp -r $E/tree/ copied; cmp tree/empty copied/*/empty || cmp tree/empty copied/empty
 
             cd $A/tree; git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm one
-            git clone -q $B/tree $B/clone; cd $A/clone; git fsck --strict; is "" "$(git status --short)"
+            git clone -q $B/tree $B/clone; cd $A/clone; git fsck --strict; silent git status --short
             make -s src/x; make -q src/x; is 7 "$($B/clone/src/x || echo $?)"
-            cd $L; rsync -aH tree/ $A/synced; is "" "$(rsync -aHci tree/ $B/synced)"
-            rm -rf $A/*; is "" "$(eos ls $E)"
+            cd $L; rsync -aH tree/ $A/synced; silent rsync -aHci tree/ $B/synced
+            rm -rf $A/*; silent eos ls $E
             """
         );
 
@@ -44,8 +44,9 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
 
             exec 3<> $B/two/a/f; rm -r tree; eos rm -r $E/one; mv two/a/f moved; rm two/b/c/g
             echo N | dd conv=fsync status=none >&3; exec 3>&-; is "N w" "$(eos cat $E/moved | xargs)"
-            is "moved two" "$(eos ls -a $E | grep -v '^\.*$' | xargs)"; is 0 "$(eos find -f $E | grep -c sys.h)"
-            rm -r moved two; is "" "$(eos ls $E)"
+            is "moved two" "$(eos ls -a $E | grep -v '^\.*$' | xargs)"; lacks sys.h eos find -f $E
+            eos find -f $E | grep -x $E/moved; last() { [ "1 4" = "$(stat -c '%h %s' $B/moved)" ]; }; soon last
+            rm -r moved two; silent eos ls $E; cd $L; soon eos rmdir $E
             """
         );
 
@@ -315,7 +316,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             kill -9 $server $(pgrep -P $server); wait $server || true
             ls m || true; fails 'not connected' ls m
             is kept "$(sh $REPOSITORY/deploy/mount.fuse.eos $E m -n -o ro,_netdev,cache=0 2>&1; cat m/f)"
-            fails 'Read-only' touch m/g; eos umount m; is "" "$(ls m)"
+            fails 'Read-only' touch m/g; eos umount m; silent ls m
             """
         );
 }

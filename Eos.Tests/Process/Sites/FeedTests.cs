@@ -25,7 +25,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "${all%|*}|removed /new/d/f|removed /new/d/" "$(changes $E/t/new)"
 
             cursor=$(now); fs=$(eos fileinfo -m $E/t/g | grep -oP 'fsid=\K\d+' | tail -1); flock $A/t/g true
-            eos fs config $fs configstatus=drain; drained() { ! eos fileinfo -m $E/t/g | grep "fsid=$fs "; }
+            eos fs config $fs configstatus=drain; drained() { lacks "fsid=$fs " eos fileinfo -m $E/t/g; }
             soon drained
             eos fs config $fs configstatus=rw; is $cursor "$(now)"
             eos changes $E/t --since $cursor --follow > followed & trap "kill $! || true" EXIT
@@ -37,7 +37,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             get $E/t/ $cursor | grep "\"kind\":\"removed\",\"path\":\"$E/t/g\".* 200"
             get $E/t/new/ $cursor | tail -1 | grep 403; get $E/t/ ${cursor%-*}-9999 | tail -1 | grep 410
             fails errc=13 eos -r 4001 4001 changes $E/t; fails 'is no cursor' eos changes $E/t --since yesterday
-            eos tree rm $E/t; gone() { ! eos tree ls | grep $E/t; }; soon gone
+            eos tree rm $E/t; gone() { lacks $E/t eos tree ls; }; soon gone
             eos tree add $E/t; fails errc=116 eos changes $E/t --since $cursor
             """
         );
@@ -49,10 +49,10 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             {{Functions}}
             mkdir -p $A/t/d/e $A/out; echo text > $A/out/f; ln $A/out/f $A/t/d/link
             fails 'has a hard link to a file outside' eos tree add $E/t; rm $A/t/d/link
-            gone() { ! eos tree ls | grep $E/t; }; soon gone; eos tree add $E/t; sleep 1
+            gone() { lacks $E/t eos tree ls; }; soon gone; eos tree add $E/t; sleep 1
             fails 'lies in a tree' eos tree add $E/t/d; fails 'is a tree' eos tree add $E
             fails proc eos tree add /eos/dev
-            soon sh -c "! eos tree ls | grep '$E '"; fails errc=18 eos mv $E/out/f $E/t/f
+            soon lacks "$E " eos tree ls; fails errc=18 eos mv $E/out/f $E/t/f
             fails cross-device ln $A/out/f $A/t/f
             mv $A/out/f $A/t/f; is text "$(cat $B/t/f)"
 
@@ -137,7 +137,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
                 <Event>s3:ObjectRemoved:*</Event><Filter><S3Key><FilterRule><Name>suffix</Name><Value>.txt</Value>
                 </FilterRule></S3Key></Filter></QueueConfiguration>"
             s3 pics -X PUT; echo text > f; s3 pics/old/before.txt -T f; notify pics "$rule" | grep 'no webhook'
-            eos webhook add hook "http://127.0.0.1:$(head -1 events)/"; is "" "$(notify pics "$rule")"
+            eos webhook add hook "http://127.0.0.1:$(head -1 events)/"; silent notify pics "$rule"
             s3 'pics?notification=' | grep hook:webhook; b=/eos/dev/s3/pics
 
             touch refusing; s3 pics/old/a%20b.txt -T f; s3 pics/other.png -T f; soon grep -q refused events; rm refusing
@@ -158,11 +158,11 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
                 "$(grep v.txt events | uniq | cut -d: -f2 | sed 's/ v.txt//' | paste -sd'|')"
             s3 pics/from.txt -T f; eos mv $b/from.txt $b/to.txt; soon grep -q 'Put to.txt 5 \w' events
             grep 'DeleteMarkerCreated from.txt$' events
-            is "" "$(notify pics "")"; gone() { ! eos tree ls | grep $b; }; soon gone
+            silent notify pics ""; gone() { lacks $b eos tree ls; }; soon gone
 
-            mkdir -p $A/t/inner; eos tree add $E/t; eos ln /eos/dev/s3/inner $E/t/inner; is "" "$(notify inner "$rule")"
+            mkdir -p $A/t/inner; eos tree add $E/t; eos ln /eos/dev/s3/inner $E/t/inner; silent notify inner "$rule"
             eos cp -s f $E/t/outside.txt; s3 inner/x.txt -T f; soon grep -q '^inner ObjectCreated:Put x.txt' events
-            is 1 "$(grep -c ^inner events)"; is "" "$(eos tree ls | grep inner || true)"
+            is 1 "$(grep -c ^inner events)"; lacks inner eos tree ls
             """
         );
 }

@@ -21,7 +21,7 @@ public sealed class MirrorTests : IAsyncLifetime
             a sync $A copy-a --delete --widen > said && b sync $B copy-b --delete --widen > said &&
                 rsync -naHAXci --modify-window=-1 --delete copy-a/ copy-b/ || echo failed
         }
-        same() { in_sync "$@"; is "" "$(differences)"; }
+        same() { in_sync "$@"; silent differences; }
         END
         source functions; link 100
         for site in a b; do
@@ -45,7 +45,7 @@ public sealed class MirrorTests : IAsyncLifetime
         await SetUpAsync();
         await _sites.RunAsync(
             """
-            has u:4005:rx b attr ls $B/d; is "" "$(b attr ls $B/d | grep lru || true)"
+            has u:4005:rx b attr ls $B/d; lacks lru b attr ls $B/d
             fails 'errc=30' put b $B/new text; fails 'errc=30' b rm $B/private; fails 'errc=30' b chmod 777 $B/d
             fails 'errc=30' b mv $B/d $B/e; fails 'errc=18' a mv $A/d /eos/a/out
             soon has 'eos_mirror_lag_seconds.*/eos/b/lab' on site-b curl -s site-b:8000/metrics

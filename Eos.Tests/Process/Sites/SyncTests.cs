@@ -19,7 +19,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         END
         chmod 555 closed; touch -d 1960-01-01 none; touch -hd @1234567890.123456789 d/link d; cd ..
         trap 'rm -rf in out' EXIT
-        same() { is "" "$(rsync -naHAXci --modify-window=-1 --delete "$1/" "$2/")"; }
+        same() { silent rsync -naHAXci --modify-window=-1 --delete "$1/" "$2/"; }
         """;
 
     [FuseFact("python3", "rsync")]
@@ -30,9 +30,10 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             eos sync in $E/t --dry-run | grep -x "create $E/t/d/e/hard"; test ! -e $A/t
             eos sync in $E/t; eos sync $E/t out; same in out
             changes() { find $A/t out -printf '%C@ %p\n' | md5sum; }; before=$(changes)
+            synced() { eos sync "$@" -v | sed '/ unchanged/d'; }
             for how in "" --checksum; do
-                is "" "$(eos sync in $E/t $how -v | grep -v ' unchanged' || true)"
-                is "" "$(eos sync $E/t out $how -v | grep -v ' unchanged' || true)"
+                silent synced in $E/t $how
+                silent synced $E/t out $how
             done
             sleep 1.1; is "$before" "$(changes)"
             fails denied as 4005 cat $A/t/d/private; is 'b c' "$(as 4005 cat "$A/t/b c")"
@@ -55,7 +56,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
                 eos sync $pair -v --jobs 2 > log & soon grep -q /xa log; kill -9 $! || true; wait $! || true
                 eos sync $pair; rm log
             done
-            is "" "$(rsync -naci --delete in/ out/)"
+            silent rsync -naci --delete in/ out/
             """
         );
 

@@ -164,9 +164,9 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     public async Task Appends_and_changes_on_a_mount_of_xrootdfs_all_arrive()
     {
         const string script = """
-            mkdir "$2"; xrootdfs "$2" -f -o "rdr=$1" > /dev/null 2>&1 &
+            source "$3"; mkdir "$2"; xrootdfs "$2" -f -o "rdr=$1" > /dev/null 2>&1 &
             trap 'cd /; fusermount3 -uz "$2" || umount -l "$2"; kill $! 2> /dev/null' EXIT
-            until mountpoint -q "$2"; do kill -0 $! || exit 1; sleep 0.1; done
+            until mountpoint -q "$2"; do kill -0 $! || exit 1; backoff; done
             set -e; cd "$2"; mkdir mounted
             for line in 1 2 3 4 5 6 7 8 9; do echo $line >> mounted/log; done
             printf x | dd of=mounted/log bs=1 seek=2 conv=notrunc status=none
@@ -174,7 +174,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
             """;
         var outcome = await Child.RunAsync(
             "/bin/bash",
-            ["-c", script, "mount", Tools.Url("/eos/dev"), _folder.Of("m")]
+            ["-c", script, "mount", Tools.Url("/eos/dev"), _folder.Of("m"), RepositoryFile.Path("Eos.Tests/Support/checks.sh")]
         );
 
         Assert.True(outcome.Code == 0, $"{outcome}");

@@ -89,7 +89,8 @@ public sealed class MountedInstance : IAsyncLifetime
             chmod 755 $L; mkdir -m 777 $A; cd $L
             is() { [ "$1" = "$2" ] || { echo "line ${BASH_LINENO[0]}: '$2' is not '$1'" >&2; exit 1; }; }
             fails() { local why=$1; shift; ! said=$("$@" 2>&1) && [[ $said = *"$why"* ]] || is "error $why" "$said"; }
-            soon() { for _ in $(seq 600); do ! "$@" || return 0; sleep 0.1; done; "$@"; }
+            source $REPOSITORY/Eos.Tests/Support/checks.sh
+            soon() { local waited_ms=0; while ((waited_ms < 60000)); do ! "$@" || return 0; backoff; done; "$@"; }
             as() { setpriv --reuid "$1" --regid "$1" --clear-groups "${@:2}"; }
             {{lines}}
             """

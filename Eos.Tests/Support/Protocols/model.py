@@ -34,9 +34,10 @@ def attempt(call, *args, **more):
 
 
 def soon(condition):
-    deadline = time.monotonic() + 120
+    deadline, pause = time.monotonic() + 120, 0.2
     while not condition() and time.monotonic() < deadline:
-        time.sleep(0.2)
+        time.sleep(pause)
+        pause = min(pause * 1.3, 2)
     return condition()
 
 

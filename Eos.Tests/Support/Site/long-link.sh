@@ -7,6 +7,8 @@ chmod 755 .
 export SUPPORT=$3/Eos.Tests/Support/Site PATH=$1/bin:$PATH:/usr/sbin HOME=$1 EOS_QUIET=1 EOS_TIMEOUT=120 LC_ALL=C
 dotnet=$(readlink -f "$(command -v dotnet)")
 unset EOS_DATA EOS_MGM_URL EOS_KEYTAB EOS_SOCKET EOS_ANY_PORTS {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
+# shellcheck source=/dev/null
+source "$SUPPORT/../checks.sh"
 mount --make-rprivate /
 umount --all --lazy -c -t fuse.eos || true # Copies of other tests' mounts would keep their workers running.
 mount -t tmpfs run /run
@@ -22,7 +24,7 @@ cp -a /etc etc && cp --remove-destination hosts host.conf etc && mount --bind et
 mkfifo link
 python3 "$SUPPORT/long-link.py" <>link &
 ip netns add far
-until ip link set far netns far 2>/dev/null; do sleep 0.1; done
+until ip link set far netns far 2>/dev/null; do backoff; done
 for number in 1 2 3 9; do ip addr add 10.8.0.$number/24 dev near; done
 ip -n far addr add 10.8.0.10/24 dev far
 ip link set near up mtu 9000
@@ -34,10 +36,10 @@ link() { echo "$1" >"$HOME/link"; }
 is() { [ "$1" = "$2" ] || { echo "line ${BASH_LINENO[0]}: '$2' is not '$1'" >&2 && exit 1; }; }
 fails() { ! said=$("${@:2}" 2>&1) && [[ $said = *"$1"* ]] || is "error $1" "$said"; }
 soon() {
-  local end=$((SECONDS + 120))
+  local end=$((SECONDS + 120)) waited_ms=0
   until "$@"; do
     [ $SECONDS -lt $end ] || { echo "never: $*" >&2 && exit 1; }
-    sleep 0.3
+    backoff 300
   done
 }
 sudo() { "$@"; }

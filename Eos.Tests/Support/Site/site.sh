@@ -67,7 +67,8 @@ is() { [ "$1" = "$2" ] || { echo "line ${BASH_LINENO[0]}: '$2' is not '$1'" >&2;
 has() { [[ $2 = *"$1"* ]] || { echo "line ${BASH_LINENO[0]}: '$2' lacks '$1'" >&2; exit 1; }; }
 refused() { local said; ! said=$("${@:2}" 2>&1) && [[ $said = *"$1"* ]]; }
 fails() { local said; ! said=$("${@:2}" 2>&1) && [[ $said = *"$1"* ]] || { echo "line ${BASH_LINENO[0]}: '$said' is no error '$1'" >&2; exit 1; }; }
-soon() { local end=$((SECONDS + 150)); while [ $SECONDS -lt $end ]; do ! "$@" >/dev/null 2>&1 || return 0; sleep 0.5; done; "$@"; }
+. /mnt/repository/Eos.Tests/Support/checks.sh
+soon() { local end=$((SECONDS + 150)) waited_ms=0; while [ $SECONDS -lt $end ]; do ! "$@" >/dev/null 2>&1 || return 0; backoff 500; done; "$@"; }
 admin() { on host1 eos "$@"; }
 web() { curl -sS --fail-with-body --cacert /mnt/ca.pem "$@"; }
 s3() { (set -a; . "/mnt/home/$1/s3.env"; AWS_DEFAULT_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true aws --ca-bundle "${CA:-/mnt/ca.pem}" --endpoint-url "${S3:-https://host2:8445}" "${@:2}"); }
