@@ -1,5 +1,6 @@
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
@@ -13,36 +14,38 @@ public class CapabilityProperties
     [Fact]
     public void What_is_signed_is_what_is_opened()
     {
-        for (var seed = 0; seed < 500; seed++)
+        Seeds.ForAll(500, first: 0, random =>
         {
-            var capability = Any(new Random(seed));
+            var capability = Any(random);
             foreach (var key in new[] { Old, Young })
             {
                 var check = SignedCapability.Open(SignedCapability.Sign(capability, key), Keys, Now);
                 Assert.Null(check.Refusal);
                 Assert.Equal(capability, check.Capability);
             }
-        }
+        });
     }
 
     [Fact]
     public void Any_changed_lost_or_added_character_is_refused()
     {
         const string alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.=%/+ ~";
-        var random = new Random(5);
-        for (var seed = 0; seed < 20; seed++)
+        Seeds.ForAll(1, first: 5, random =>
         {
-            var text = SignedCapability.Sign(Any(random), Young);
-            for (var i = 0; i < text.Length; i++)
+            for (var round = 0; round < 20; round++)
             {
-                var other = alphabet[random.Next(alphabet.Length)];
-                if (other != text[i])
-                    Refused(text[..i] + other + text[(i + 1)..]);
-                Refused(text[..i] + (char)(text[i] ^ 1 << random.Next(0, 8)) + text[(i + 1)..]);
-                Refused(text.Remove(i, 1));
-                Refused(text.Insert(i, other.ToString()));
+                var text = SignedCapability.Sign(Any(random), Young);
+                for (var i = 0; i < text.Length; i++)
+                {
+                    var other = alphabet[random.Next(alphabet.Length)];
+                    if (other != text[i])
+                        Refused(text[..i] + other + text[(i + 1)..]);
+                    Refused(text[..i] + (char)(text[i] ^ 1 << random.Next(0, 8)) + text[(i + 1)..]);
+                    Refused(text.Remove(i, 1));
+                    Refused(text.Insert(i, other.ToString()));
+                }
             }
-        }
+        });
 
         void Refused(string forged) =>
             Assert.Equal(Errno.NotPermitted, SignedCapability.Open(forged, Keys, Now).Refusal?.Why);
@@ -51,54 +54,65 @@ public class CapabilityProperties
     [Fact]
     public void Garbage_is_refused_and_never_throws()
     {
-        var random = new Random(6);
-        for (var i = 0; i < 2000; i++)
+        Seeds.ForAll(1, first: 6, random =>
         {
-            var bytes = new byte[random.Next(0, 200)];
-            random.NextBytes(bytes);
-            var text = i % 2 == 0 ? Convert.ToBase64String(bytes) : new string([.. bytes.Select(b => (char)b)]);
-            Assert.NotNull(SignedCapability.Open(i % 3 == 0 ? $"8.{text}.{text}" : text, Keys, Now).Refusal);
-        }
+            for (var i = 0; i < 2000; i++)
+            {
+                var bytes = new byte[random.Next(0, 200)];
+                random.NextBytes(bytes);
+                var text = i % 2 == 0 ? Convert.ToBase64String(bytes) : new string([.. bytes.Select(b => (char)b)]);
+                Assert.NotNull(SignedCapability.Open(i % 3 == 0 ? $"8.{text}.{text}" : text, Keys, Now).Refusal);
+            }
+        });
     }
 
     [Fact]
     public void It_ends_when_it_says()
     {
-        var capability = Any(new Random(9));
-        var text = SignedCapability.Sign(capability, Young);
-        Assert.NotNull(
-            SignedCapability.Open(text, Keys, new Instant(capability.Grant.Expires.Nanoseconds - 1)).Capability
-        );
-        Assert.Equal(Errno.KeyExpired, SignedCapability.Open(text, Keys, capability.Grant.Expires).Refusal?.Why);
+        Seeds.ForAll(1, first: 9, random =>
+        {
+            var capability = Any(random);
+            var text = SignedCapability.Sign(capability, Young);
+            Assert.NotNull(
+                SignedCapability.Open(text, Keys, new Instant(capability.Grant.Expires.Nanoseconds - 1)).Capability
+            );
+            Assert.Equal(Errno.KeyExpired, SignedCapability.Open(text, Keys, capability.Grant.Expires).Refusal?.Why);
+        });
     }
 
     [Fact]
     public void A_key_that_has_been_replaced_twice_opens_nothing()
     {
-        var text = SignedCapability.Sign(Any(new Random(10)), Old);
-        var third = new CapabilityKey(9, [.. Enumerable.Repeat((byte)3, 32)]);
-        Assert.Equal(
-            Errno.NotPermitted,
-            SignedCapability.Open(text, new CapabilityKeys(third, Young), Now).Refusal?.Why
-        );
+        Seeds.ForAll(1, first: 10, random =>
+        {
+            var text = SignedCapability.Sign(Any(random), Old);
+            var third = new CapabilityKey(9, [.. Enumerable.Repeat((byte)3, 32)]);
+            Assert.Equal(
+                Errno.NotPermitted,
+                SignedCapability.Open(text, new CapabilityKeys(third, Young), Now).Refusal?.Why
+            );
+        });
     }
 
     [Fact]
     public void It_serves_only_its_operation()
     {
-        var capability = Any(new Random(11)) with { Operation = CapabilityOperation.Read };
-        Assert.Null(SignedCapability.Compare(capability, CapabilityOperation.Read));
-        Assert.Equal(Errno.AccessDenied, SignedCapability.Compare(capability, CapabilityOperation.Write)?.Why);
+        Seeds.ForAll(1, first: 11, random =>
+        {
+            var capability = Any(random) with { Operation = CapabilityOperation.Read };
+            Assert.Null(SignedCapability.Compare(capability, CapabilityOperation.Read));
+            Assert.Equal(Errno.AccessDenied, SignedCapability.Compare(capability, CapabilityOperation.Write)?.Why);
+        });
     }
 
     [Fact]
     public void It_needs_no_escaping_in_a_URL()
     {
-        for (var seed = 0; seed < 50; seed++)
+        Seeds.ForAll(50, first: 0, random =>
         {
-            var text = SignedCapability.Sign(Any(new Random(seed)), Young);
+            var text = SignedCapability.Sign(Any(random), Young);
             Assert.Equal(text, Uri.EscapeDataString(text));
-        }
+        });
     }
 
     private static Capability Any(Random random) =>

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
@@ -27,80 +28,88 @@ public class ChecksumProperties
     [Fact]
     public void How_a_stream_is_cut_does_not_change_the_value()
     {
-        var random = new Random(1);
-        foreach (var type in Enum.GetValues<ChecksumType>().Where(ChecksumStream.Knows))
+        Seeds.ForAll(1, random =>
         {
-            foreach (var length in Lengths)
+            foreach (var type in Enum.GetValues<ChecksumType>().Where(ChecksumStream.Knows))
             {
-                var bytes = Bytes(random, length);
-                using var sum = ChecksumStream.Create(type);
-                for (var at = 0; at < length; )
+                foreach (var length in Lengths)
                 {
-                    var piece = Math.Min(length - at, random.Next(1, 3000));
-                    sum.Append(bytes.AsSpan(at, piece));
-                    at += piece;
-                }
+                    var bytes = Bytes(random, length);
+                    using var sum = ChecksumStream.Create(type);
+                    for (var at = 0; at < length; )
+                    {
+                        var piece = Math.Min(length - at, random.Next(1, 3000));
+                        sum.Append(bytes.AsSpan(at, piece));
+                        at += piece;
+                    }
 
-                Assert.Equal(Hex(type, bytes), sum.FinishValue().Hex);
+                    Assert.Equal(Hex(type, bytes), sum.FinishValue().Hex);
+                }
             }
-        }
+        });
     }
 
     [Fact]
     public void Checksums_of_parts_join_to_that_of_the_whole()
     {
-        var random = new Random(3);
-        foreach (var type in Enum.GetValues<ChecksumType>().Where(ChecksumJoiner.Joins))
+        Seeds.ForAll(1, first: 3, random =>
         {
-            var joiner = new ChecksumJoiner(type);
-            foreach (var length in Lengths)
+            foreach (var type in Enum.GetValues<ChecksumType>().Where(ChecksumJoiner.Joins))
             {
-                var bytes = Bytes(random, length);
-                var joined = ChecksumJoiner.Empty(type);
-                for (var at = 0; at < length; )
+                var joiner = new ChecksumJoiner(type);
+                foreach (var length in Lengths)
                 {
-                    var piece = Math.Min(length - at, random.Next(1, 3000));
-                    using var sum = ChecksumStream.Create(type);
-                    sum.Append(bytes.AsSpan(at, piece));
-                    joined = joiner.Join(joined, sum.FinishNumber(), piece);
-                    at += piece;
-                }
+                    var bytes = Bytes(random, length);
+                    var joined = ChecksumJoiner.Empty(type);
+                    for (var at = 0; at < length; )
+                    {
+                        var piece = Math.Min(length - at, random.Next(1, 3000));
+                        using var sum = ChecksumStream.Create(type);
+                        sum.Append(bytes.AsSpan(at, piece));
+                        joined = joiner.Join(joined, sum.FinishNumber(), piece);
+                        at += piece;
+                    }
 
-                Assert.Equal(ChecksumStream.Compute(type, bytes), ChecksumStream.FromNumber(type, joined));
+                    Assert.Equal(ChecksumStream.Compute(type, bytes), ChecksumStream.FromNumber(type, joined));
+                }
             }
-        }
+        });
     }
 
     [Fact]
     public void Adler_equals_its_definition_also_where_sums_are_largest()
     {
-        var random = new Random(2);
-        foreach (var length in Lengths)
+        Seeds.ForAll(1, first: 2, random =>
         {
-            var worst = new byte[length];
-            Array.Fill(worst, byte.MaxValue);
-            foreach (var bytes in new[] { Bytes(random, length), worst })
+            foreach (var length in Lengths)
             {
-                ulong a = 1,
-                    b = 0;
-                foreach (var x in bytes)
-                    (a, b) = ((a + x) % 65521, (b + (a + x) % 65521) % 65521);
-                Assert.Equal((b << 16 | a).ToString("x8"), Hex(ChecksumType.Adler32, bytes));
+                var worst = new byte[length];
+                Array.Fill(worst, byte.MaxValue);
+                foreach (var bytes in new[] { Bytes(random, length), worst })
+                {
+                    ulong a = 1,
+                        b = 0;
+                    foreach (var x in bytes)
+                        (a, b) = ((a + x) % 65521, (b + (a + x) % 65521) % 65521);
+                    Assert.Equal((b << 16 | a).ToString("x8"), Hex(ChecksumType.Adler32, bytes));
+                }
             }
-        }
+        });
     }
 
     [Fact]
     public void Cyclic_sums_equal_their_bit_by_bit_definitions()
     {
-        var random = new Random(4);
-        foreach (var length in Lengths)
+        Seeds.ForAll(1, first: 4, random =>
         {
-            var bytes = Bytes(random, length);
-            Assert.Equal(Reflected(bytes, 0xedb88320).ToString("x8"), Hex(ChecksumType.Crc32, bytes));
-            Assert.Equal(Reflected(bytes, 0x82f63b78).ToString("x8"), Hex(ChecksumType.Crc32C, bytes));
-            Assert.Equal(Forward(bytes, 0x42f0e1eba9ea3693).ToString("x16"), Hex(ChecksumType.Crc64, bytes));
-        }
+            foreach (var length in Lengths)
+            {
+                var bytes = Bytes(random, length);
+                Assert.Equal(Reflected(bytes, 0xedb88320).ToString("x8"), Hex(ChecksumType.Crc32, bytes));
+                Assert.Equal(Reflected(bytes, 0x82f63b78).ToString("x8"), Hex(ChecksumType.Crc32C, bytes));
+                Assert.Equal(Forward(bytes, 0x42f0e1eba9ea3693).ToString("x16"), Hex(ChecksumType.Crc64, bytes));
+            }
+        });
     }
 
     private static string Hex(ChecksumType type, byte[] bytes) => ChecksumStream.Compute(type, bytes).Hex;

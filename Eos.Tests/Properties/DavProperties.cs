@@ -2,6 +2,7 @@ using System.Text;
 using Eos.Host.Http;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
@@ -10,10 +11,10 @@ public sealed class DavProperties
 {
     private const string Letters = "<>()[]\"' ,:;%&/=!?aNot0-\u00e4\0\n";
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 5)];
+    public static TheoryData<int> SeedRows => [.. Seeds.Range(5)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void An_If_header_is_read_as_it_was_written(int seed)
     {
         var chance = new Random(seed);
@@ -43,7 +44,7 @@ public sealed class DavProperties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void A_lock_is_read_as_it_was_written_and_damaged_XML_is_refused(int seed)
     {
         const string xml =

@@ -20,10 +20,10 @@ public sealed class GridProperties
     private static readonly string[] Paths = ["/", "/eos", "/eos/a", "/eos/a/b c", "/eos/a/b c/d", "/eos/ab", "/x"];
     private static readonly string[] Names = ["DOWNLOAD", "UPLOAD", "LIST", "DELETE", "MANAGE"];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 5)];
+    public static TheoryData<int> SeedRows => [.. Seeds.Range(5)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void A_further_caveat_never_allows_more(int seed)
     {
         var chance = new Random(seed);
@@ -47,7 +47,7 @@ public sealed class GridProperties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void A_damaged_macaroon_allows_the_same_or_nothing(int seed)
     {
         var chance = new Random(seed);
@@ -72,7 +72,7 @@ public sealed class GridProperties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void No_scope_leaves_the_directory_of_its_issuer(int seed)
     {
         var chance = new Random(seed);
@@ -87,7 +87,7 @@ public sealed class GridProperties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void Damaged_requests_for_macaroons_and_copies_are_read_or_refused(int seed)
     {
         var chance = new Random(seed);
@@ -115,7 +115,7 @@ public sealed class GridProperties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void A_damaged_token_of_Negotiate_is_read_or_refused(int seed)
     {
         // SPNEGO with a list of mechanisms, and a token of Kerberos whose request is the bytes 1, 2, 3

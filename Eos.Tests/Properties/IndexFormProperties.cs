@@ -23,9 +23,8 @@ public sealed class IndexFormProperties
     [InlineData(300)]
     public void Scans_give_the_same_rows_whenever_the_format_is_raised(int raisedAt)
     {
-        for (var seed = 0; seed < 10; seed++)
+        Seeds.ForAll(10, first: 0, random =>
         {
-            var random = new Random(seed);
             var kept = new Machine();
             var raised = new Machine();
             for (var step = 0; step < 600; step++)
@@ -43,7 +42,7 @@ public sealed class IndexFormProperties
                 Assert.Equal(kept.Scan(question), raised.Scan(question));
             }
             Assert.NotEqual(kept.Kv.Machine.Mark.Digest, raised.Kv.Machine.Mark.Digest);
-        }
+        });
     }
 
     [Fact]

@@ -30,10 +30,10 @@ public sealed class KeyProperties
     /// <summary>The versions of each key, the newest first. A marker has the size 0.</summary>
     private readonly SortedDictionary<string, List<(string Id, ulong Size)>> _model = new(NameOrder.Instance);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
+    public static TheoryData<int> SeedRows => [.. Seeds.Range(12)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void A_bucket_lists_and_finds_what_was_stored_and_is_empty_again_in_the_end(int seed)
     {
         var chance = new Random(seed);

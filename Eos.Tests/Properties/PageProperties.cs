@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Eos.Host.XRootD;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
@@ -9,23 +10,22 @@ public class PageProperties
     [Fact]
     public void Pages_survive_their_way_at_any_offset()
     {
-        for (var seed = 0; seed < 500; seed++)
+        Seeds.ForAll(500, first: 0, random =>
         {
-            var (offset, bytes, packed) = Packed(new Random(seed));
+            var (offset, bytes, packed) = Packed(random);
             Assert.Equal(Pages.LengthOf(offset, bytes.Length), packed.Length);
             var bad = new List<BadPiece>();
             var length = Pages.Unpack(offset, packed, bad);
             Assert.Empty(bad);
             Assert.Equal(bytes, packed[..length]);
-        }
+        });
     }
 
     [Fact]
     public void A_changed_bit_is_found_in_its_page_alone()
     {
-        for (var seed = 0; seed < 500; seed++)
+        Seeds.ForAll(500, first: 0, random =>
         {
-            var random = new Random(seed);
             var (offset, bytes, packed) = Packed(random);
             var at = random.Next(packed.Length);
             packed[at] ^= (byte)(1 << random.Next(8));
@@ -34,13 +34,13 @@ public class PageProperties
             var piece = Assert.Single(bad);
             Assert.InRange(piece.Offset, offset, offset + bytes.Length - 1);
             Assert.Equal(Pages.PieceAt(piece.Offset, offset + bytes.Length - piece.Offset), piece.Length);
-        }
+        });
     }
 
     [Fact]
     public async Task Requests_survive_any_split_of_their_bytes()
     {
-        for (var seed = 0; seed < 200; seed++)
+        await Seeds.ForAllAsync(200, async seed =>
         {
             var random = new Random(seed);
             var requests = Enumerable.Range(0, random.Next(1, 10)).Select(_ => Request(random)).ToList();
@@ -54,13 +54,13 @@ public class PageProperties
             }
             Assert.Null(await reader.ReadAsync());
             await writing;
-        }
+        });
     }
 
     [Fact]
     public async Task Garbage_is_a_request_or_refused_and_nothing_else()
     {
-        for (var seed = 0; seed < 2000; seed++)
+        await Seeds.ForAllAsync(2000, async seed =>
         {
             var bytes = new byte[new Random(seed).Next(200)];
             new Random(seed).NextBytes(bytes);
@@ -76,7 +76,7 @@ public class PageProperties
             {
                 // the connection ends
             }
-        }
+        });
     }
 
     private static (long Offset, byte[] Bytes, byte[] Packed) Packed(Random random)

@@ -25,7 +25,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         var reads = 0;
         var faults = new Collector(Sys);
         Sys.EventStream.Subscribe(faults.Ref, typeof(Akka.Event.Error));
-        for (var seed = 0; seed < Films; seed++)
+        foreach (var seed in Seeds.Range(Films, first: 0))
         {
             var film = new Film(Sys, seed);
             try
@@ -35,7 +35,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             catch (Exception e)
             {
                 var fault = faults.IsEmpty ? "" : (await faults.Next<Akka.Event.Error>()).ToString();
-                throw new InvalidOperationException($"film {seed}, step {film.Steps}: {fault} {e.Message}", e);
+                throw new InvalidOperationException($"replay with EOS_SEED={seed}: step {film.Steps}: {fault} {e.Message}", e);
             }
             deaths = deaths + film.Deaths;
             reads = reads + film.Reads;

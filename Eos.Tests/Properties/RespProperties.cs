@@ -1,5 +1,6 @@
 using System.Buffers;
 using Eos.Host.Resp;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
@@ -10,9 +11,8 @@ public class RespProperties
     [Fact]
     public void Commands_survive_any_split_of_their_bytes()
     {
-        for (var seed = 0; seed < 300; seed++)
+        Seeds.ForAll(300, first: 0, random =>
         {
-            var random = new Random(seed);
             var commands = Enumerable.Range(0, random.Next(1, 20)).Select(_ => Arguments(random)).ToList();
             var output = new ArrayBufferWriter<byte>();
             var writer = new RespWriter(output);
@@ -26,7 +26,7 @@ public class RespProperties
             Assert.Equal(commands.Count, found.Count);
             foreach (var (args, command) in commands.Zip(found))
                 Assert.Equal(args, command.Words.Select(w => w.ToArray()));
-        }
+        });
     }
 
     [Fact]
@@ -53,9 +53,8 @@ public class RespProperties
             "\xff",
             "*1\r\n$1\r\na\r\n",
         ];
-        for (var seed = 0; seed < 5000; seed++)
+        Seeds.ForAll(5000, first: 0, random =>
         {
-            var random = new Random(seed);
             var bytes =
                 random.Next(2) == 0
                     ? System.Text.Encoding.Latin1.GetBytes(
@@ -69,7 +68,7 @@ public class RespProperties
                 Assert.All(Read(bytes, random), c => Assert.NotEmpty(c.Words));
             }
             catch (RespProtocolException) { }
-        }
+        });
     }
 
     /// <summary>

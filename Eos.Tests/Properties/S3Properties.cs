@@ -16,10 +16,10 @@ public sealed class S3Properties
 {
     private const string Secret = "a secret of forty characters, more or less";
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 5)];
+    public static TheoryData<int> SeedRows => [.. Seeds.Range(5)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public async Task Chunks_give_their_bytes_and_damaged_ones_give_no_others(int seed)
     {
         var chance = new Random(seed);
@@ -47,7 +47,7 @@ public sealed class S3Properties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public async Task A_presigned_URL_counts_for_its_own_request_alone(int seed)
     {
         var chance = new Random(seed);
@@ -83,7 +83,7 @@ public sealed class S3Properties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public async Task Damaged_signatures_policies_rules_and_attributes_are_read_or_refused(int seed)
     {
         var chance = new Random(seed);
@@ -149,7 +149,7 @@ public sealed class S3Properties
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(SeedRows))]
     public void Tags_and_sizes_of_parts_are_read_as_they_were_written(int seed)
     {
         var chance = new Random(seed);

@@ -59,14 +59,14 @@ public sealed class UrlProperties : IDisposable
     [Fact]
     public void A_path_survives_its_URL()
     {
-        for (var seed = 0; seed < 2000; seed++)
+        Seeds.ForAll(2000, first: 0, random =>
         {
-            var path = "/eos/" + Name(new Random(seed)) + "/" + Name(new Random(-seed - 1));
+            var path = "/eos/" + Name(random) + "/" + Name(random);
             var url = HttpUrl.Build("host", 8000, path, "cap=x%2By");
             Assert.Equal(("cap=x%2By", path), (url.AbsoluteUri.Split('?')[1], PathOf(url.AbsoluteUri)));
             Assert.Equal(path, PathOf(url.PathAndQuery));
             Assert.Equal(path, PathOf(HttpUrl.With(url, "more=1").AbsoluteUri));
-        }
+        });
     }
 
     /// <summary>
@@ -77,14 +77,14 @@ public sealed class UrlProperties : IDisposable
     public async Task A_path_survives_every_redirect()
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
-        for (var seed = 0; seed < 150; seed++)
+        await Seeds.ForAllAsync(150, async seed =>
         {
             var name = Name(new Random(seed));
             await AskAsync(HttpMethod.Put, "/eos/dev/" + name);
             await AskAsync(HttpMethod.Get, "/eos/dev/" + name);
             var (url, location) = await AskAsync(HttpMethod.Get, NamespacePort.Routed + name);
             Assert.Equal("http://far.example.org:8080" + url.PathAndQuery, location);
-        }
+        });
 
         async Task<(Uri Url, string Location)> AskAsync(HttpMethod method, string path)
         {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Services;
+using Eos.Tests.Support;
 using Eos.Views;
 using static Eos.Fst.FstProtocol;
 
@@ -17,9 +18,10 @@ public sealed class ViewIndexProperties
     private Instant _now = new(1_700_000_000_000_000_000);
     private ulong _reports;
 
+    public static TheoryData<int> SeedRows => [.. Seeds.Range(2)];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [MemberData(nameof(SeedRows))]
     public void After_any_reports_losses_and_silences(int seed)
     {
         var random = new Random(seed);

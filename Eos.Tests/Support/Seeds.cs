@@ -25,9 +25,13 @@ internal static class Seeds
         : null;
 
     /// <summary>Checks a property with that many consecutive seeds.</summary>
-    public static void ForAll(int count, Action<Random> property, [CallerFilePath] string test = "")
+    public static void ForAll(int count, Action<Random> property, [CallerFilePath] string test = "") =>
+        ForAll(count, Default, property, test);
+
+    /// <summary>Checks a property with that many consecutive seeds, which by default begin at the given one.</summary>
+    public static void ForAll(int count, int first, Action<Random> property, [CallerFilePath] string test = "")
     {
-        foreach (var seed in Of(test, count))
+        foreach (var seed in Range(count, first, test))
         {
             try
             {
@@ -43,7 +47,7 @@ internal static class Seeds
     /// <summary>Checks a property of FsCheck, which derives all its cases from one seed.</summary>
     public static void Check(Property property, Config? config = null, [CallerFilePath] string test = "")
     {
-        foreach (var seed in Of(test, 1))
+        foreach (var seed in Range(1, Default, test))
         {
             try
             {
@@ -58,9 +62,12 @@ internal static class Seeds
     }
 
     /// <summary>Runs a long test with one seed.</summary>
-    public static async Task RunAsync(Func<int, Task> run, [CallerFilePath] string test = "")
+    public static Task RunAsync(Func<int, Task> run, [CallerFilePath] string test = "") => ForAllAsync(1, run, test);
+
+    /// <summary>Runs an asynchronous test with that many consecutive seeds.</summary>
+    public static async Task ForAllAsync(int count, Func<int, Task> run, [CallerFilePath] string test = "")
     {
-        foreach (var seed in Of(test, 1))
+        foreach (var seed in Range(count, Default, test))
         {
             try
             {
@@ -73,10 +80,11 @@ internal static class Seeds
         }
     }
 
-    private static IEnumerable<int> Of(string test, int count) =>
-        Requested is { } first
-            ? Enumerable.Range(first, count)
-            : Enumerable.Range(Default, count).Union(Regressions[Path.GetFileNameWithoutExtension(test)]);
+    /// <summary>Returns the seeds for a test that reports a failing seed itself, as the rows of a theory do.</summary>
+    public static IEnumerable<int> Range(int count, int first = Default, [CallerFilePath] string test = "") =>
+        Requested is { } requested
+            ? Enumerable.Range(requested, count)
+            : Enumerable.Range(first, count).Union(Regressions[Path.GetFileNameWithoutExtension(test)]);
 
     private static InvalidOperationException Failed(int seed, Exception error) =>
         new($"replay with EOS_SEED={seed}: {error.Message}", error);

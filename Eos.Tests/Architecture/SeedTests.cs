@@ -1,0 +1,19 @@
+using System.Text.RegularExpressions;
+
+namespace Eos.Tests.Architecture;
+
+/// <summary>A property that chooses its own seeds ignores `EOS_SEED`, so no search tries it with new ones.</summary>
+public sealed class SeedTests
+{
+    private const string Folder = "Eos.Tests/Properties";
+
+    [Fact]
+    public void Every_property_file_takes_its_seeds_from_Seeds() =>
+        Assert.Empty(
+            SourceTree.Of(Folder).Where(file => !Regex.IsMatch(file.Text, @"\bSeeds\.\w+\(")).Select(file => file.Path)
+        );
+
+    [Fact]
+    public void No_property_chooses_a_seed_of_its_own() =>
+        Assert.Empty(SourceTree.Lines(new Regex(@"new Random\(-?\d*\)|Random\.Shared|for \(var seed\b"), Folder));
+}
