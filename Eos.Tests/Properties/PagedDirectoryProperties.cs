@@ -35,7 +35,10 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             catch (Exception e)
             {
                 var fault = faults.IsEmpty ? "" : (await faults.Next<Akka.Event.Error>()).ToString();
-                throw new InvalidOperationException($"replay with EOS_SEED={seed}: step {film.Steps}: {fault} {e.Message}", e);
+                throw new InvalidOperationException(
+                    $"replay with EOS_SEED={seed}: step {film.Steps}: {fault} {e.Message}",
+                    e
+                );
             }
             deaths = deaths + film.Deaths;
             reads = reads + film.Reads;

@@ -174,7 +174,14 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
             """;
         var outcome = await Child.RunAsync(
             "/bin/bash",
-            ["-c", script, "mount", Tools.Url("/eos/dev"), _folder.Of("m"), RepositoryFile.Path("Eos.Tests/Support/checks.sh")]
+            [
+                "-c",
+                script,
+                "mount",
+                Tools.Url("/eos/dev"),
+                _folder.Of("m"),
+                RepositoryFile.Path("Eos.Tests/Support/checks.sh"),
+            ]
         );
 
         Assert.True(outcome.Code == 0, $"{outcome}");
@@ -207,8 +214,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
 public sealed class MountFactAttribute : FactAttribute
 {
     public MountFactAttribute() =>
-        Skip =
-            MountedInstance.CanMount
-                ? Child.Missing("needs the Debian package xrootd-fuse", "xrootdfs")
-                : "needs root with the right to mount, and /dev/fuse";
+        Skip = MountedInstance.CanMount
+            ? Child.Missing("needs the Debian package xrootd-fuse", "xrootdfs")
+            : "needs root with the right to mount, and /dev/fuse";
 }

@@ -69,7 +69,9 @@ public sealed partial class WritebackTests : IDisposable
         {
             using var folder = new TemporaryFolder();
             using var file = File.OpenHandle(folder.Of("probe"), FileMode.Create, FileAccess.Write);
-            Skip = DirtyBytesOf(file) is null ? "not supported here: needs the system call cachestat (Linux 6.5)" : null;
+            Skip = DirtyBytesOf(file) is null
+                ? "not supported here: needs the system call cachestat (Linux 6.5)"
+                : null;
         }
     }
 }
