@@ -9,33 +9,38 @@ public sealed class DavFactAttribute : FactAttribute
 {
     public DavFactAttribute() =>
         Skip = Child.Missing(
-            "needs the Debian packages litmus, rclone, davix, cadaver, davfs2 and gfal2-plugin-http",
+            "needs the Debian packages litmus, rclone, davix, cadaver, curl and gfal2-plugin-http",
             "litmus",
             "rclone",
             "davix-ls",
             "cadaver",
-            "gfal-copy"
+            "gfal-copy",
+            "curl"
         );
 }
 
 /// <summary>litmus and real clients with their defaults, against three nodes, also while one is dead.</summary>
 public sealed class DavProgramsTests : IDisposable
 {
-    private const string Grid = """
+    private const string Gfal = """
         echo grid > f; U=dav://$1/eos/dev/grid
         gfal-copy -p -K adler32 f $U/in/f; gfal-rename $U/in/f $U/in/g; gfal-mkdir $U/empty
         gfal-stat $U/in/g | grep -q 'Size: 5'; [ "$(gfal-ls $U | xargs)" = "empty in" ]
         gfal-copy -r $U tree; cmp f tree/in/g; rm -r tree; gfal-rm -r $U
-        davix-put f dav://$1/eos/dev/f; davix-get dav://$1/eos/dev/f | cmp - f
-        rclone check $2 :http:pages --http-url http://$1/eos/dev/ --download
         """;
+
+    private const string Davix = "davix-put f dav://$1/eos/dev/f; davix-get dav://$1/eos/dev/f | cmp - f";
 
     private const string Mount = """
         mkdir -p m; printf 'ask_auth 0\ndelay_upload 0\n' > davfs.conf; chmod 755 .
         mount -t davfs -o conf=$PWD/davfs.conf http://$1/eos/dev/ m
         trap 'cd /; umount -i -l $OLDPWD/m' EXIT
         mkdir m/mounted; echo 1 > m/mounted/log; echo 2 >> m/mounted/log; mv m/mounted/log m/mounted/moved
-        for try in $(seq 600); do [ "$(curl -s http://$1/eos/dev/mounted/moved | xargs)" = "1 2" ] && exit; sleep 0.1; done
+        source "$2"; waited_ms=0
+        while ((waited_ms < 60000)); do
+            [ "$(curl -s http://$1/eos/dev/mounted/moved | xargs)" = "1 2" ] && exit
+            backoff
+        done
         exit 1
         """;
 
@@ -51,10 +56,10 @@ public sealed class DavProgramsTests : IDisposable
         Directory.CreateSymbolicLink(_folder.Of("docs"), RepositoryFile.Path("hocon"));
         File.Copy(RepositoryFile.Path("README.md"), _folder.Of("README.md"));
         await RunAsync("rclone copy docs :webdav:pages --webdav-url http://$1/eos/dev", dav);
-        await RunAsync(Grid, http, "docs");
+        await RunAsync(Gfal, http);
+        await RunAsync(Davix, http);
+        await RunAsync("rclone check docs :http:pages --http-url http://$1/eos/dev/ --download", http);
         await PassesLitmusAsync(dav);
-        if (Environment.IsPrivilegedProcess && File.Exists("/dev/fuse"))
-            await RunAsync(Mount, dav);
         using var other = new DavClient(nodes[1].Status.Dav);
         var held = await other.LockAsync(201, "locked");
 
@@ -69,6 +74,14 @@ public sealed class DavProgramsTests : IDisposable
             await File.ReadAllTextAsync(_folder.Of("README.md")),
             await File.ReadAllTextAsync(_folder.Of("back"))
         );
+    }
+
+    [FuseFact("/usr/sbin/mount.davfs", "curl")]
+    public async Task Appends_and_a_rename_on_a_mount_of_davfs2_arrive()
+    {
+        await using var nodes = await EosNodes.StartedAsync(3);
+
+        await RunAsync(Mount, nodes[0].Status.Dav, RepositoryFile.Path("Eos.Tests/Support/checks.sh"));
     }
 
     private static string ExamplesOfTheManual() =>
