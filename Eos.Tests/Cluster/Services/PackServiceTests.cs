@@ -65,14 +65,15 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         await space.AddAsync(0, [1]);
         await MustAsync($"space config {space.Name} space.drainer.fs.ntx=4");
 
-        var (entries, syncs) = (await Instance.CountEntriesAsync(), Syncs());
+        var start = await Instance.LastCommitAsync();
+        var earlierSyncs = Syncs();
         var begun = SystemClock.Instance.Now;
         await MustAsync($"fs config {fs} configstatus=drain");
         await SaysAsync("configstatus=empty", $"fs ls -m {space.Name}");
-        (entries, syncs) = (await Instance.CountEntriesAsync() - entries, Syncs() - syncs);
+        var syncs = Syncs() - earlierSyncs;
+        var entries = await Instance.CountJobCommitsAsync(space.Directory, start);
 
-        // File by file it takes 1.5 entries and 1.9 syncs. Status, leases and totals are written by the clock, and on
-        // a slow machine fewer files meet.
+        // File by file it takes 1.5 entries and 1.9 syncs. On a slow machine, fewer files share a batch.
         var max = Math.Min(Files, (Files / 3) + (int)(20 * (SystemClock.Instance.Now - begun).TotalSeconds));
         Assert.InRange(entries, 1, max);
         Assert.InRange(syncs, 1, max);
@@ -99,7 +100,8 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         await ConvertAsync("large");
         await Eventually.True(() => volumes.Any(volume => volume.Waiting > 0), "its conversion waits");
         await Task.WhenAll(Enumerable.Range(0, Files).Select(i => ConvertAsync($"f{i}")));
-        var (entries, syncs) = (await Instance.CountEntriesAsync(), Syncs());
+        var start = await Instance.LastCommitAsync();
+        var earlierSyncs = Syncs();
         volumes.ForEach(volume => volume.Writable.Set());
         await Eventually.Is(
             space.RecordsAsync,
@@ -107,7 +109,8 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
             "all are converted"
         );
         await space.WholeAsync();
-        (entries, syncs) = (await Instance.CountEntriesAsync() - entries, Syncs() - syncs);
+        var syncs = Syncs() - earlierSyncs;
+        var entries = await Instance.CountJobCommitsAsync(space.Directory, start);
 
         // Without waiting for each other, 0.7 to 0.9 of the copies take a sync; with it, 0.3.
         Assert.InRange(syncs, 1, Files * copies / 2);

@@ -19,6 +19,11 @@ public sealed class S3CostTests(ITestOutputHelper output)
     /// <summary>A request and a response each: bucket, open, commit, journal append, and the two followers.</summary>
     private const int MaxMessages = 12;
 
+    private const int SinglePuts = 24;
+
+    /// <summary>A directory stores the open of an upload that is slow, which takes a commit of its own.</summary>
+    private const int MaxSlowUploads = 10;
+
     [CompilerFact]
     public async Task A_new_key_and_an_overwrite_take_two_requests_one_commit_and_one_sync_per_replica()
     {
@@ -39,7 +44,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
             var begun = SystemClock.Instance.Now;
             var before = await CountAsync();
             for (var i = 0; i < Objects; i++)
-                await user.PutAsync("cost", $"{i}", text);
+                await user.PutAsync("cost", $"object-{i}", text);
             var cost = (await CountAsync()).Zip(before, (after, earlier) => after - earlier).ToArray();
             var seconds = 1 + (SystemClock.Instance.Now - begun).TotalSeconds;
 
@@ -49,7 +54,29 @@ public sealed class S3CostTests(ITestOutputHelper output)
             Assert.InRange(cost[1], Objects, Objects + (BackgroundCommitsPerSecond * seconds));
             Assert.InRange(cost[2], 2 * Objects, (2 * Objects) + (BackgroundSyncsPerSecond * seconds));
             Assert.InRange(cost[3], 2 * Objects, (MaxMessages * Objects) + (BackgroundMessagesPerSecond * seconds));
-            Assert.Equal(text, await user.ReadAsync("cost", "0"));
+            Assert.Equal(text, await user.ReadAsync("cost", "object-0"));
+            await CheckSinglePutsAsync(text);
+        }
+
+        Assert.InRange(await CountObjectCommitsAsync(nodes), 2 * Objects, (2 * Objects) + MaxSlowUploads);
+
+        // The bounds above grow with time. Background work only adds to some PUTs, so the cheaper ones show their cost.
+        async Task CheckSinglePutsAsync(string text)
+        {
+            var metrics = $"http://{nodes[0].Status.Fst}/metrics";
+            List<double> requestCounts = [];
+            List<long> syncCounts = [];
+            for (var i = 0; i < SinglePuts; i++)
+            {
+                var earlierRequests = Sum(await http.GetStringAsync(metrics), "eos_requests_total");
+                var earlierSyncs = syncs.Count;
+                await user.PutAsync("cost", $"sample-{i}", text);
+                syncCounts.Add(syncs.Count - earlierSyncs);
+                requestCounts.Add(Sum(await http.GetStringAsync(metrics), "eos_requests_total") - earlierRequests);
+            }
+
+            Assert.InRange(requestCounts.Order().ElementAt(SinglePuts / 4), 0, 2);
+            Assert.InRange(syncCounts.Min(), 0, 2); // A slow overwrite overlaps the deletions of the one before.
         }
 
         async Task<double[]> CountAsync()
@@ -66,6 +93,20 @@ public sealed class S3CostTests(ITestOutputHelper output)
                 pages.Sum(page => Sum(page, "akka_remote_messages_sent_total")),
             ];
         }
+    }
+
+    /// <summary>Kills the first node, and counts the commits in its log that name one of the objects.</summary>
+    private static async Task<int> CountObjectCommitsAsync(EosNodes nodes)
+    {
+        var last = (await Task.WhenAll(nodes.All.Select(CountCommitsAsync))).Max();
+        await Eventually.Is(() => CountCommitsAsync(nodes[0]), index => index >= last, "the node has all commits");
+        await nodes[0].KillAsync();
+
+        var appends = await LoggedAppends.ReadAsync(Path.Combine(nodes[0].Data, "qdb/main/log.db"));
+        return appends
+            .Where(append => append.Events.Any(bytes => bytes.Span.IndexOf("object-"u8) >= 0))
+            .DistinctBy(append => (append.PersistenceId, append.ExpectedSequenceNr))
+            .Count();
     }
 
     private static async Task<double> CountCommitsAsync(EosProcess node)

@@ -62,6 +62,10 @@ internal sealed class HostedNodes : IAsyncDisposable
             .Loop.Current!.ActorSelection("/user/qdb/*")
             .Ask<MemberStatus>(new DescribeMember(), TimeSpan.FromSeconds(5));
 
+    /// <summary>The first node's log, from the batch that holds that index to the end.</summary>
+    public Task<Entries> ReadLogAsync(Eos.Raft.LogIndex from) =>
+        System(0).ActorSelection("/user/qdb/*").Ask<Entries>(new FetchEntries(from, ulong.MaxValue), Timeout);
+
     /// <summary>The node that leads the group.</summary>
     public async Task<int> LeaderAsync()
     {

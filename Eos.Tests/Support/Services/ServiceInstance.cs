@@ -171,8 +171,31 @@ public class ServiceInstance : IAsyncLifetime
     internal Task WriteRowAsync(string key, string value) =>
         _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRows(key, value), Eventually.Timeout);
 
-    /// <summary>Entries of the group's log so far.</summary>
-    internal async Task<long> CountEntriesAsync() => (long)(await _nodes.DescribeAsync()).Log.Committed.Value;
+    /// <summary>The index of the last committed entry of the group's log.</summary>
+    internal async Task<Eos.Raft.LogIndex> LastCommitAsync() =>
+        (await Eventually.Is(_nodes.DescribeAsync, _ => true, "the member answers")).Log.Committed;
+
+    /// <summary>
+    /// Counts the commits after that index that change the directory's files or the queue of jobs. Leases, status
+    /// rows and totals are left out, because timers write them.
+    /// </summary>
+    internal async Task<int> CountJobCommitsAsync(string directory, Eos.Raft.LogIndex after)
+    {
+        var info = Assert.IsType<GatewayProtocol.DirectoryInformation>(await Client.InfoAsync(directory));
+        var journal = DirectorySharding.PersistenceIdOf(info.Directory.Id);
+        var log = await _nodes.ReadLogAsync(after.Next);
+        return LoggedAppends
+            .In(log.Batches, after.Next)
+            .Count(append =>
+                append.PersistenceId == journal
+                    ? !append.Events.All(IsTotalsEvent)
+                    : append.Index.Any(row => row.Index == Eos.Operations.ServiceRows.Jobs)
+            );
+
+        static bool IsTotalsEvent(ReadOnlyMemory<byte> bytes) =>
+            Manifests.Named(JournalWire.Stored.Decode(bytes).SerializerManifest)?.Type.DeclaringType
+            == typeof(TotalsProtocol);
+    }
 
     internal PackedDisk DiskOf(FsId fs) => (PackedDisk)_filesystems[fs].Filesystem.Gate.Disk;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
@@ -12,7 +13,7 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Unit.Services;
 
 /// <summary>The plans of services over 10 000 filesystems in 500 groups.</summary>
-public sealed class LargeViewTests(ITestOutputHelper output)
+public sealed partial class LargeViewTests(ITestOutputHelper output)
 {
     private const int Filesystems = 10_000,
         GroupSize = 20,
@@ -39,8 +40,8 @@ public sealed class LargeViewTests(ITestOutputHelper output)
     }
 
     /// <summary>One node is dead and one is drained, each with a filesystem in every group.</summary>
-    [Fact]
-    public void A_step_of_every_service_takes_under_100_ms_and_32_MiB()
+    [LinuxFact]
+    public void A_step_of_every_service_takes_under_100_ms_of_CPU_time_and_32_MiB()
     {
         var facts = FactsWith(
             ["balancer", "groupbalancer", "geobalancer", "groupdrainer", "lru", "inspector"],
@@ -48,7 +49,7 @@ public sealed class LargeViewTests(ITestOutputHelper output)
         );
         foreach (var (index, service) in Services().Index())
         {
-            // the best try counts: the first is compiled, and other tests run meanwhile
+            // The best try counts, because the first ones include compilation and any may include a collection.
             var step = Measure(service, facts);
             for (var tries = 1; tries < MaxTries && (tries < 3 || step.Time >= LongestStep); tries++)
                 step = new[] { step, Measure(Services()[index], facts) }.MinBy(one => one.Time);
@@ -64,12 +65,24 @@ public sealed class LargeViewTests(ITestOutputHelper output)
     private static (TimeSpan Time, long Bytes) Measure(IService service, ServiceFacts facts)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
-        var clock = Stopwatch.StartNew();
+        var start = ThreadCpuTime();
         service.Width(facts);
         _ = service.Sources(facts).ToList();
         service.Revise(facts);
-        return (clock.Elapsed, GC.GetAllocatedBytesForCurrentThread() - before);
+        return (ThreadCpuTime() - start, GC.GetAllocatedBytesForCurrentThread() - before);
     }
+
+    /// <summary>The work that this thread has done. It does not grow while the thread waits for a processor.</summary>
+    private static TimeSpan ThreadCpuTime()
+    {
+        const int ThreadCpuClock = 3;
+        var time = new long[2];
+        Assert.Equal(0, GetClockTime(ThreadCpuClock, time));
+        return TimeSpan.FromTicks((time[0] * TimeSpan.TicksPerSecond) + (time[1] / TimeSpan.NanosecondsPerTick));
+    }
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    private static partial int GetClockTime(int clock, [Out] long[] time);
 
     private static IService Create(string name) => Services().Single(service => service.Name == name);
 
