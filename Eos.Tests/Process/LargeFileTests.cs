@@ -10,9 +10,7 @@ public sealed class LargeFileTests(ITestOutputHelper output)
 {
     private const int Block = 1 << 20;
     private const long GrowthLimit = 100L << 20;
-
-    /// <summary>1 GiB when everything is to run.</summary>
-    private static int Blocks => Environment.GetEnvironmentVariable("EOS_TEST_ALL") == "1" ? 1024 : 256;
+    private const int Blocks = 1024;
 
     [LinuxFact]
     public async Task Memory_does_not_grow_with_the_file()

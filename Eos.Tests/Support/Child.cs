@@ -67,7 +67,8 @@ internal static class Child
         string program,
         IEnumerable<string> args,
         IEnumerable<(string, string?)>? environment = null,
-        byte[]? input = null
+        byte[]? input = null,
+        TimeSpan? timeout = null
     )
     {
         using var process = Start(program, args, environment ?? []);
@@ -85,13 +86,13 @@ internal static class Child
         }
         try
         {
-            await process.WaitForExitAsync().WaitAsync(Limit);
+            await process.WaitForExitAsync().WaitAsync(timeout ?? Limit);
         }
         catch (TimeoutException)
         {
             process.Kill();
             throw new TimeoutException(
-                $"{program} {string.Join(' ', args)} did not end within {Limit}\n{await output}{await error}"
+                $"{program} {string.Join(' ', args)} did not end within {timeout ?? Limit}\n{await output}{await error}"
             );
         }
         return new Outcome(process.ExitCode, await output, await error);

@@ -6,10 +6,15 @@ namespace Eos.Tests.Processes;
 public sealed class ProtocolModelTests
 {
     [FuseFact("python3", "xrdcp", "zstdcat")]
-    public Task All_interfaces_behave_as_one_model() =>
+    public Task All_interfaces_behave_as_one_model() => RunAsync(seeds: 6);
+
+    [FuseFact("python3", "xrdcp", "zstdcat")]
+    public Task Every_protocol_agrees_with_the_model_for_one_seed() => RunAsync(seeds: 1);
+
+    private static Task RunAsync(int seeds) =>
         Seeds.RunAsync(async seed =>
         {
-            var outcome = await ProtocolModel.RunAsync(seed, "6");
+            var outcome = await ProtocolModel.RunAsync(seed, $"{seeds}");
             Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
         });
 }

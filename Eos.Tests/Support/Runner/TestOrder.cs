@@ -6,7 +6,7 @@ namespace Eos.Tests.Support;
 
 /// <summary>
 /// Three collections run at a time. That of the clusters begins: it mostly waits, so the tests beside it have a
-/// processor. Tests that start processes come last, because those would wait for processors with everybody else.
+/// processor. Collections that start processes come last, and <see cref="SuiteRunner"/> runs them one at a time.
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
 {
@@ -18,10 +18,6 @@ public sealed class TestOrder : ITestCollectionOrderer
         var type = collection.CollectionDefinition?.Name ?? collection.DisplayName;
         if (type == typeof(ClustersCollection).FullName)
             return 0;
-        return
-            type.Contains("Eos.Tests.Processes.", StringComparison.Ordinal)
-            || type.Contains("Eos.Tests.Scenarios.", StringComparison.Ordinal)
-            ? 2
-            : 1;
+        return Suites.StartsProcesses(type) ? 2 : 1;
     }
 }

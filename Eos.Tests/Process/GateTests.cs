@@ -1,0 +1,23 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Runs after the gate's other tests, because collections that run alone come last.</summary>
+[Collection(AloneCollection.Name)]
+public sealed class GateTests
+{
+    /// <summary>Each start costs about ten seconds of the gate. A further test with nodes belongs in a suite.</summary>
+    private const int MaxNodeStarts = 30;
+
+    [Fact]
+    public async Task The_gate_starts_a_limited_number_of_nodes()
+    {
+        if (GateNodes.Count == 0) // this test runs by itself
+            await (await EosProcess.StartedAsync()).DisposeAsync();
+
+        Assert.InRange(GateNodes.Count, 1, MaxNodeStarts);
+    }
+
+    [Fact]
+    public void A_test_that_starts_processes_keeps_the_others_waiting() => Assert.True(SuiteRunner.IsProcessLaneTaken);
+}

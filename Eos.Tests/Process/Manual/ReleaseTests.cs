@@ -1,0 +1,28 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Tries what users get: the commands of the README, and the packages with the samples.</summary>
+[Collection(PackagesCollection.Name)]
+public sealed class ReleaseTests
+{
+    [Fact]
+    public Task The_commands_of_the_readme_work_for_an_ordinary_user() =>
+        RunAsync("./eos build && .ci/as-user .ci/readme");
+
+    [Fact]
+    public Task Every_package_installs_and_works_and_the_samples_run_on_the_libraries() => RunAsync(".ci/packages");
+
+    private static async Task RunAsync(string line)
+    {
+        // These programs run as they do for users, without the settings of ChildRuntime.
+        (string, string?)[] environment = [("DOTNET_TC_CallCounting", null), ("DOTNET_TieredPGO", null)];
+        var outcome = await Child.RunAsync(
+            "bash",
+            ["-c", $"cd \"$0\" && {line}", RepositoryFile.Root],
+            environment,
+            timeout: TimeSpan.FromMinutes(14)
+        );
+        Assert.True(outcome.Code == 0, $"{outcome.Code}: {outcome.Output}{outcome.Error}");
+    }
+}
