@@ -169,12 +169,6 @@ internal sealed class FsResyncOperation(
 {
     protected override async Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
     {
-        if (Request.From == 0)
-        {
-            Context.Order([new FstProtocol.OrderBoot(Fs)]);
-            Lines.Add(FsBootOperation.Line(fs));
-        }
-
         var looks = new List<(FileRecord File, ReplicaOrder Order)>();
         foreach (var file in files)
         {
@@ -184,7 +178,14 @@ internal sealed class FsResyncOperation(
             looks.Add((record, new ReplicaOrder(Fs, Op, OrderKind.Look, record.Id, capability) { IsRepair = true }));
         }
 
+        // The view is read before the boot is ordered, because a booting filesystem briefly does not serve.
         var serves = looks.Count > 0 && Serving(looks[0].File).Contains(Fs);
+        if (Request.From == 0)
+        {
+            Context.Order([new FstProtocol.OrderBoot(Fs)]);
+            Lines.Add(FsBootOperation.Line(fs));
+        }
+
         var results = await Context.OrderAsync([.. looks.Select(look => look.Order)], serves ? Timeout : TimeSpan.Zero);
         var bad = looks.Where((_, i) => results[i].Fault != CopyFault.None).Select(look => look.File).ToList();
         if (bad.Count > 0)
