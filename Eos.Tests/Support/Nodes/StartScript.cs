@@ -21,8 +21,8 @@ internal sealed class StartScript : IDisposable
     private StartScript()
     {
         File.Copy(RepositoryFile.Path("eos"), _folder.Of("eos"));
-        Program("bin/eos", $"exec '{_folder.Of("eos")}' \"$@\"");
-        Program("bin/dotnet", "exit 0"); // the build has nothing to do
+        WriteProgram("bin/eos", $"exec '{_folder.Of("eos")}' \"$@\"");
+        WriteProgram("bin/dotnet", "exit 0"); // the build has nothing to do
         _environment["PATH"] = $"{_folder.Of("bin")}:{Environment.GetEnvironmentVariable("PATH")}";
         _environment["TMPDIR"] = _folder.Of("tmp");
         Directory.CreateDirectory(_folder.Of("tmp"));
@@ -40,7 +40,7 @@ internal sealed class StartScript : IDisposable
     {
         var script = new StartScript();
 
-        script.Program("artifacts/host/eos", $"exec '{Dotnet}' '{Child.PathOf("eos.dll")}' \"$@\"");
+        script.WriteProgram("artifacts/host/eos", $"exec '{Dotnet}' '{Child.PathOf("eos.dll")}' \"$@\"");
         return script;
     }
 
@@ -51,7 +51,7 @@ internal sealed class StartScript : IDisposable
 
     public string Of(string path) => _folder.Of(path);
 
-    private void Program(string path, string text)
+    public void WriteProgram(string path, string text)
     {
         var file = Of(path);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);

@@ -1,0 +1,95 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>What `./eos` asks of `dotnet`, which a script plays here.</summary>
+public sealed class BuildScriptTests : IDisposable
+{
+    /// <summary>Logs each build. Its one test has the outcome that the file `outcome` gives.</summary>
+    private const string Dotnet = """
+        cd "$(dirname "$0")/.."
+        case $1 in
+          build | publish)
+            kind=$1; [[ $* != *OptimizeFor=linux* ]] || { kind=optimized; touch artifacts/host/eos.r2r.dll; }
+            echo $kind >>builds; echo "  step: compiling Eos.Actors"; echo "  other output"
+            mkdir -p Eos.Tests/bin/Release/net10.0; touch Eos.Tests/bin/Release/net10.0/Eos.Tests.dll
+            [ ! -f broken ] ;;
+          test)
+            while [ "$1" != --results-directory ]; do shift; done; mkdir -p "$2"
+            echo "<UnitTestResult testId=\"1\" duration=\"0:0:1\" outcome=\"$(cat outcome)\"><UnitTest id=\"1\">" \
+              '<TestMethod className="Eos.Tests.Unit.A">' | tr -d '\n' | sed 's/> </></' >"$2/tests.trx" ;;
+        esac
+        """;
+
+    private readonly StartScript _script = StartScript.OfThisBuild();
+
+    public BuildScriptTests()
+    {
+        _script.WriteProgram("bin/dotnet", Dotnet);
+        _script["EOS_TEST_ALL"] = "";
+        Directory.CreateDirectory(_script.Of("Eos.Tests"));
+        foreach (var file in (string[])["Eos.Tests/report", "Eos.Tests/suites.txt"])
+            File.Copy(RepositoryFile.Path(file), _script.Of(file));
+        File.WriteAllText(_script.Of("outcome"), "Passed");
+    }
+
+    public void Dispose() => _script.Dispose();
+
+    [Fact]
+    public async Task An_optimized_build_is_made_on_request_and_used_until_the_sources_change()
+    {
+        var outcome = await _script.RunAsync(
+            """
+            set -e; ./eos build; ./eos build; ./eos test; ./eos test
+            ./eos build --optimized; ./eos build; ./eos build --optimized
+            touch global.json; ./eos build; test ! -f artifacts/host/eos.r2r.dll
+            """
+        );
+
+        Assert.True(outcome.Code == 0, $"{outcome}");
+        Assert.Equal(["publish", "build", "optimized", "publish"], await File.ReadAllLinesAsync(_script.Of("builds")));
+    }
+
+    [Fact]
+    public async Task A_build_prints_its_steps_and_the_other_output_only_if_it_fails()
+    {
+        var built = await _script.RunAsync("./eos build");
+        var failed = await _script.RunAsync("touch broken global.json; ./eos build");
+
+        Assert.Matches(@"\d:\d\d  compiling Eos.Actors\n", built.Error);
+        Assert.DoesNotContain("other output", built.Error, StringComparison.Ordinal);
+        Assert.Equal(1, failed.Code);
+        Assert.Contains("other output", failed.Error, StringComparison.Ordinal);
+        Assert.False(File.Exists(_script.Of("artifacts/.built")));
+    }
+
+    [Fact]
+    public async Task Without_the_SDK_the_error_names_the_command_that_installs_it()
+    {
+        _script.WriteProgram("bin/dotnet", "exit 145"); // a runtime alone, or an older SDK
+
+        var outcome = await _script.RunAsync("./eos demo");
+
+        Assert.Equal(1, outcome.Code);
+        Assert.Matches(@"\n    (sudo \S+ install dotnet-sdk-10\.0|curl .* --channel 10\.0)", outcome.Error);
+    }
+
+    [Fact]
+    public async Task A_suite_records_its_commit_only_if_it_passes()
+    {
+        var commit = await _script.RunAsync(
+            "git init -q && git -c user.name=a -c user.email=a@b commit -q --allow-empty -m a && git rev-parse HEAD"
+        );
+
+        var passed = await _script.RunAsync("./eos test --suite all");
+        var recorded = await File.ReadAllTextAsync(_script.Of("artifacts/suites/mount"));
+        var failed = await _script.RunAsync("echo Failed >outcome; ./eos test --suite mount");
+
+        Assert.True(passed.Code == 0, $"{passed}");
+        Assert.EndsWith("\n8 passed, 0 failed\n", passed.Output, StringComparison.Ordinal);
+        Assert.Equal(commit.Output, recorded);
+        Assert.Equal(1, failed.Code);
+        Assert.EndsWith("\n0 passed, 1 failed\n", failed.Output, StringComparison.Ordinal);
+        Assert.False(File.Exists(_script.Of("artifacts/suites/mount")));
+    }
+}
