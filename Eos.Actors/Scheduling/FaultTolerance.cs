@@ -20,6 +20,15 @@ internal readonly record struct FaultTolerance(int Nodes, int Disks)
         return new FaultTolerance(fullestFirst.TakeWhile(copies => (lost += copies) <= disks).Count(), disks);
     }
 
+    /// <summary>The tolerance that remains in the worst case after some disks on some nodes have failed.</summary>
+    public FaultTolerance After(int failedDisks, int failedNodes)
+    {
+        var nodes = Math.Max(0, Nodes - failedNodes);
+
+        // A file that survives the loss of any n nodes also survives the loss of any n disks.
+        return new FaultTolerance(nodes, Math.Max(nodes, Disks - failedDisks));
+    }
+
     /// <summary>The lowest tolerance among counted files. Null: none was counted.</summary>
     public static FaultTolerance? Lowest(IEnumerable<string> keys)
     {

@@ -51,15 +51,16 @@ internal static class HealthCounts
         return keys.CountBy(key => key).ToImmutableSortedDictionary(count => count.Key, count => (long)count.Value);
     }
 
+    /// <summary>The copies that filesystems report as missing or damaged.</summary>
+    public static IEnumerable<(FsId Fs, FileId File)> ReportedCopies(ViewState view) =>
+        view
+            .Unusual.Select(fs => fs.Report)
+            .SelectMany(report => report.Missing.Concat(report.Broken).Select(file => (report.Identity.Id, file)));
+
     /// <summary>Filesystems that report bad copies of existing files, which the master has not examined yet.</summary>
     public static async Task<List<FsId>> FindUnexaminedAsync(IOperationContext context, ViewState view)
     {
-        var reported = view
-            .Unusual.Select(fs => fs.Report)
-            .SelectMany(report =>
-                report.Missing.Concat(report.Broken).Select(file => (Fs: report.Identity.Id, File: file))
-            )
-            .ToList();
+        var reported = ReportedCopies(view).ToList();
         var removed = await IndexProbe.FindMissingAsync(context, NamespaceIndex.Replicas, reported, copy =>
             NamespaceIndex.Key(copy.Fs, copy.File)
         );

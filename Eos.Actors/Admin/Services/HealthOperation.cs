@@ -133,7 +133,8 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
 
         var census = FaultTolerance.Lowest(await HealthCounts.ReadCensusAsync(Context))
             ?? SpaceHealth.DefaultTolerance(Facts);
-        var files = FaultTolerance.Lowest(report.Counts.Keys.Append(census.Key))!.Value;
+        var worstCase = await WorstCaseTolerance.ReadAsync(Context, report, census);
+        var files = FaultTolerance.Lowest(report.Counts.Keys.Append(worstCase.Key))!.Value;
 
         // Without a roster, the metadata are stored by one node.
         var nodes = report.Roster is { } roster ? MemberHealthRules.NodeTolerance(roster) : 0;

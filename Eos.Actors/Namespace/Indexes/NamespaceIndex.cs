@@ -63,6 +63,9 @@ public static class NamespaceIndex
         return [(byte)Math.Min(redundancy, byte.MaxValue), .. Key(file.Id)];
     }
 
+    /// <summary>Decodes a <see cref="DegradedKey"/>. The result is -1 for a file that is unreadable.</summary>
+    internal static int SpareLocationsOf(ReadOnlySpan<byte> degradedKey) => degradedKey[0] - 1;
+
     /// <summary>The slash keeps one key from being the beginning of another.</summary>
     internal static byte[] HomeKey(string hidden) => Encoding.UTF8.GetBytes($"{hidden}/");
 

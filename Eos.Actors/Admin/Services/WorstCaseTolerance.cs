@@ -1,0 +1,85 @@
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using Eos.Views;
+
+namespace Eos.Admin;
+
+/// <summary>
+/// Computes a lower bound of the fault tolerance, which assumes that every known failure has hit the weakest file.
+/// The counts of the health service lag behind a failure and start from zero on a new master, so they alone would
+/// promise too much. The bound reads only indexes, because directories may be unavailable after a node has failed.
+/// </summary>
+internal static class WorstCaseTolerance
+{
+    /// <summary>With more bad copies than this, no tolerance is assumed to remain.</summary>
+    private const int MaxFindings = 1000;
+
+    /// <param name="census">The tolerance of the weakest file while all its copies are good.</param>
+    public static async Task<FaultTolerance> ReadAsync(
+        IOperationContext context,
+        HealthReport report,
+        FaultTolerance census
+    )
+    {
+        if (census == default)
+            return census;
+
+        var findings = await context.ReadRowsAsync(ServiceRows.Findings, default, default, MaxFindings);
+        if (findings is { More: true })
+            return default;
+
+        var places = report.Places!;
+        var failed = await FindFailedAsync(context, report);
+        var failedNodes = failed.Select(fs => places.Of(fs).Node is { Length: > 0 } node ? node : $"{fs}").Distinct();
+
+        var stored = (findings?.Rows ?? [])
+            .Select(ServiceRows.FindingOf)
+            .Where(row => row.Finding.Fault != CopyFault.Offline)
+            .Select(row => (row.Finding.Fs, row.File));
+        var badCopies = stored.Union(HealthCounts.ReportedCopies(places.View)).Where(copy => !failed.Contains(copy.Fs));
+        var maxBad = badCopies.CountBy(copy => copy.File).Select(file => file.Value).DefaultIfEmpty().Max();
+
+        var lacking = maxBad + await ReadShortfallAsync(context, census);
+        return census.After(failed.Count + lacking, failedNodes.Count() + lacking);
+    }
+
+    /// <summary>Finds the unavailable filesystems that still hold files.</summary>
+    private static async Task<HashSet<FsId>> FindFailedAsync(IOperationContext context, HealthReport report)
+    {
+        var failed = new HashSet<FsId>();
+        foreach (var fs in report.Absent.Union(OnOfflineNodes(report)))
+        {
+            // An instance without indexes counts by a walk, whose result is exact once it has ended.
+            var files = await context.ReadRowsAsync(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), default, 1);
+            if (files is null ? report.IsCounting : !files.Rows.IsEmpty)
+                failed.Add(fs);
+        }
+
+        return failed;
+    }
+
+    /// <summary>The roster can show that a node is offline before the view does.</summary>
+    private static IEnumerable<FsId> OnOfflineNodes(HealthReport report)
+    {
+        if (report.Roster is not { } roster || !roster.Away.Any())
+            return [];
+
+        var offline = roster.Away.Select(info => info.DataPlace).ToHashSet();
+        offline.ExceptWith(roster.Running.Select(info => info.DataPlace));
+        return report
+            .Places!.View.Filesystems.Where(fs => offline.Contains(fs.Value.Report.Identity.Node))
+            .Select(fs => fs.Key);
+    }
+
+    /// <summary>Returns by how many disks the file with the fewest spare locations falls short of the census.</summary>
+    private static async Task<int> ReadShortfallAsync(IOperationContext context, FaultTolerance census)
+    {
+        if (await context.ReadRowsAsync(NamespaceIndex.Degraded, default, default, 1) is not { Rows: [var weakest] })
+            return 0;
+
+        return Math.Max(0, census.Disks - NamespaceIndex.SpareLocationsOf(weakest.Key.Span));
+    }
+}
