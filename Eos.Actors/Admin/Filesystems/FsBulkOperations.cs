@@ -147,13 +147,20 @@ internal sealed class FsDropGhostsOperation(
             new DirectoryProtocol.DropGhosts(some.Directory, call, Fs, some.Files)
         );
         foreach (var (ghost, reply) in ghosts.Zip(replies))
-            Lines.AddRange(ghost.Files.Select(file => LineOf(file, reply)));
+        foreach (var file in ghost.Files)
+            Lines.Add(await DescribeAsync(file, reply));
     }
 
-    private string LineOf(FileId file, DirectoryProtocol.IReply? reply) =>
-        reply is DirectoryProtocol.Done
+    private async Task<string> DescribeAsync(FileId file, DirectoryProtocol.IReply? reply)
+    {
+        if (reply is not DirectoryProtocol.Done)
+            return $"error: {RefusalOf(reply, $"fxid={file}").Text}";
+
+        // The directory keeps the row of a file that is on its way to another directory.
+        return await ReadRowAsync(file) is null
             ? $"success: dropped ghost entry fxid={file} from fs={Fs}"
-            : $"error: {RefusalOf(reply, $"fxid={file}").Text}";
+            : $"info: kept fxid={file} on fs={Fs}: the file is being moved to another directory";
+    }
 }
 
 /// <summary>

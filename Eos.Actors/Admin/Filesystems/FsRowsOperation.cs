@@ -35,6 +35,9 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
     private const int PageSize = 1000,
         FilesOfReport = 300;
 
+    /// <summary>A file that is renamed during each of these lookups is taken for a ghost.</summary>
+    private const int MaxLookups = 3;
+
     private readonly Dictionary<DirectoryId, EosPath> _paths = [];
 
     protected FsId Fs => fs;
@@ -50,11 +53,17 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
             return Refuse(Errno.NotSupported, "this instance has no indexes: what a filesystem has is not known");
         var files = new List<FsFile>();
         foreach (var row in page.Rows)
-            files.Add(await LookAsync(NamespaceIndex.FileOf(row.Key.Span), NamespaceIndex.DirectoryOf(row.Value.Span)));
+        {
+            var id = NamespaceIndex.FileOf(row.Key.Span);
+            if (await ResolveAsync(id, NamespaceIndex.DirectoryOf(row.Value.Span)) is { } file)
+                files.Add(file);
+        }
+
         var findings = await ServiceRows.ReadFindingsAsync(Context, files.Select(file => file.Id));
         files = files.ConvertAll(file => file with { Findings = [.. findings[file.Id]] });
         await HandleAsync(files, isLast: !page.More);
-        return new Report(Op, [.. Records], [.. Lines], page.More ? files[^1].Id.Value : 0);
+        var next = page.More ? NamespaceIndex.FileOf(page.Rows[^1].Key.Span).Value : 0;
+        return new Report(Op, [.. Records], [.. Lines], next);
     }
 
     /// <summary>What is done and told of some of the files.</summary>
@@ -72,6 +81,32 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
             if (page is not { More: true })
                 return count;
             after = page.Rows[^1].Key;
+        }
+    }
+
+    /// <summary>Returns the directory that the index names for a file, or null if the file has no row here.</summary>
+    protected async Task<DirectoryId?> ReadRowAsync(FileId file) =>
+        await Context.ReadRowsAsync(NamespaceIndex.Replicas, NamespaceIndex.Key(fs, file), default, 1)
+            is { Rows: [var row] }
+            ? NamespaceIndex.DirectoryOf(row.Value.Span)
+            : null;
+
+    /// <summary>
+    /// A file can be drained, renamed or removed after its row was read, so it is a ghost only if the row outlasts the
+    /// lookup. Returns null if the file has left the filesystem.
+    /// </summary>
+    private async Task<FsFile?> ResolveAsync(FileId id, DirectoryId directory)
+    {
+        for (var lookups = 1; ; lookups++)
+        {
+            var file = await LookAsync(id, directory);
+            if (file.Record is not null)
+                return file;
+            if (await ReadRowAsync(id) is not { } current)
+                return null;
+            if (lookups == MaxLookups)
+                return file;
+            directory = current;
         }
     }
 

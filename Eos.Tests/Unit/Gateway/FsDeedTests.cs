@@ -122,6 +122,57 @@ public sealed class FsDeedTests
         Assert.Equal(Errno.Invalid, Why("fs dropghosts 1 zz"));
     }
 
+    [Theory]
+    [InlineData("fs dumpmd 1 --path", "drained", "")]
+    [InlineData("fs dumpmd 1 --path", "removed", "")]
+    [InlineData("fs dumpmd 1 --path", "/eos/dev/b", "path=/eos/dev/b")]
+    [InlineData("fs dumpmd 1 --path", "/eos/dev/d/b", "path=/eos/dev/d/b")]
+    [InlineData("fs dropghosts 1", "drained", "")]
+    [InlineData("fs dropghosts 1", "/eos/dev/d/b", "")]
+    public void A_file_that_moves_after_its_row_was_read_is_not_a_ghost(string command, string fate, string expected)
+    {
+        _eos.Put("/eos/dev/a");
+        _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
+        _eos.AddFilesystem(2);
+        _eos.Must(h => new TagPlace(h, "/eos/dev/a", new FsId(2), PlaceTag.Add));
+        IRequest change = fate switch
+        {
+            "drained" => new TagPlace(_eos.HeadOfAnother(), "/eos/dev/a", new FsId(1), PlaceTag.Remove),
+            "removed" => new RemoveFile(_eos.HeadOfAnother(), "/eos/dev/a"),
+            _ => new Rename(_eos.HeadOfAnother(), "/eos/dev/a", fate, false),
+        };
+        var hasChanged = false;
+        _eos.Hearing = message =>
+        {
+            if (hasChanged || message is not DirectoryProtocol.Lookup { Name: "a" })
+                return;
+            hasChanged = true;
+            Assert.IsType<Done>(_eos.Do(change));
+        };
+
+        Assert.Equal(expected, Lines(command));
+        Assert.True(hasChanged);
+    }
+
+    [Fact]
+    public void A_file_on_its_way_to_the_recycle_bin_is_not_reported_as_a_dropped_ghost()
+    {
+        _eos.Must(h => new ChangeAttributes(
+            h,
+            "/eos/dev",
+            NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle"),
+            "",
+            false
+        ));
+        _eos.Put("/eos/dev/a");
+        var id = File("/eos/dev/a").Id;
+        _eos.LosesCommands = true;
+        _eos.Must(h => new RemoveFile(h, "/eos/dev/a"));
+
+        Assert.StartsWith($"info: kept fxid={id} on fs=1", Lines("fs dropghosts 1"));
+        Assert.Contains(id, _eos.FilesOn(new FsId(1)));
+    }
+
     [Fact]
     public void A_long_report_goes_on_behind_the_last_file_whatever_went_meanwhile()
     {
