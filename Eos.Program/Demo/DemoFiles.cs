@@ -1,32 +1,41 @@
-using System.ComponentModel;
-using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
 namespace Eos.Program;
 
-/// <summary>The files that the demo stores: the sources in a checkout, else some that it makes.</summary>
-internal static class DemoFiles
+/// <summary>The files that the demo stores: a bounded number of small ones, and one large one.</summary>
+/// <param name="Origin">Describes where the small files come from.</param>
+/// <param name="Large">The name of the large file, which is in the top folder.</param>
+internal sealed record DemoFiles(string Origin, int SmallCount, string Large, long LargeBytes)
 {
-    /// <summary>A file that is among them in both cases.</summary>
-    public const string Sample = "README.md";
+    private const int MaxSmallFiles = 100,
+        MaxSmallBytes = 256 << 10,
+        MaxLargeBytes = 32 << 20;
 
-    private const int MadeUp = 1000;
-    private static readonly string[] Built = ["bin", "obj", "artifacts", "TestResults", ".git", ".eos"];
+    public int Count => SmallCount + 1;
 
-    /// <returns>How many.</returns>
-    public static int CopyTo(string folder, string? checkout)
+    /// <summary>
+    /// Copies source files of a checkout, or small libraries of the .NET runtime if there is no checkout. The large
+    /// file always comes from the runtime.
+    /// </summary>
+    public static DemoFiles CopyTo(string folder, string? checkout)
     {
-        var files = checkout is null
-            ? MakeUp()
-            : Sources(checkout).Select(file => (file, File.ReadAllBytes(Path.Combine(checkout, file))));
-        var count = 0;
-        foreach (var (name, bytes) in files)
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(folder, name))!);
-            File.WriteAllBytes(Path.Combine(folder, name), bytes);
-            count++;
-        }
-        return count;
+        var runtime = new DirectoryInfo(RuntimeEnvironment.GetRuntimeDirectory());
+        var sources = checkout is null ? null : new DirectoryInfo(Path.Combine(checkout, "Eos.Actors"));
+        var (origin, root, files) = sources is { Exists: true }
+            ? ("source files of Eos", sources, SourcesIn(sources))
+            : ("small libraries of .NET", runtime, runtime.EnumerateFiles("*.dll"));
+        var small = files
+            .Where(file => file.Length <= MaxSmallBytes)
+            .OrderBy(file => file.FullName, StringComparer.Ordinal)
+            .Take(MaxSmallFiles)
+            .ToList();
+        foreach (var file in small)
+            Copy(file, Path.Combine(folder, "small", Path.GetRelativePath(root.FullName, file.FullName)));
+
+        var large = runtime.EnumerateFiles().Where(file => file.Length <= MaxLargeBytes).MaxBy(file => file.Length)!;
+        Copy(large, Path.Combine(folder, large.Name));
+        return new DemoFiles(origin, small.Count, large.Name, large.Length);
     }
 
     /// <summary>Each file below a folder with its SHA-256, in order.</summary>
@@ -40,44 +49,15 @@ internal static class DemoFiles
                 .Order(StringComparer.Ordinal),
         ];
 
-    private static IEnumerable<(string Name, byte[] Bytes)> MakeUp() =>
-        Enumerable
-            .Range(1, MadeUp - 1)
-            .Select(n =>
-                ($"run{n % 10}/file{n}", RandomNumberGenerator.GetBytes(RandomNumberGenerator.GetInt32(32 << 10)))
-            )
-            .Append((Sample, "Files of random bytes, made by eos demo.\n"u8.ToArray()));
+    private static IEnumerable<FileInfo> SourcesIn(DirectoryInfo project) =>
+        project
+            .EnumerateDirectories()
+            .Where(module => module.Name is not ("bin" or "obj"))
+            .SelectMany(module => module.EnumerateFiles("*.cs", SearchOption.AllDirectories));
 
-    private static IEnumerable<string> Sources(string checkout) =>
-        (Versioned(checkout) ?? Walk(checkout, "")).Distinct().Where(file => File.Exists(Path.Combine(checkout, file)));
-
-    /// <summary>Null: git does not know the folder.</summary>
-    private static IEnumerable<string>? Versioned(string checkout)
+    private static void Copy(FileInfo file, string target)
     {
-        try
-        {
-            var start = new ProcessStartInfo("git", ["-C", checkout, "ls-files", "-z"])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            };
-            using var git = Process.Start(start)!;
-            var files = git.StandardOutput.ReadToEnd().Split('\0', StringSplitOptions.RemoveEmptyEntries);
-            return files.Contains(Sample) ? files : null;
-        }
-        catch (Win32Exception)
-        {
-            return null;
-        }
+        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+        file.CopyTo(target);
     }
-
-    private static IEnumerable<string> Walk(string checkout, string below) =>
-        new DirectoryInfo(Path.Combine(checkout, below))
-            .EnumerateFileSystemInfos()
-            .Where(entry => !Built.Contains(entry.Name) && entry.LinkTarget is null)
-            .SelectMany(entry =>
-                entry is DirectoryInfo
-                    ? Walk(checkout, Path.Combine(below, entry.Name))
-                    : [Path.Combine(below, entry.Name)]
-            );
 }

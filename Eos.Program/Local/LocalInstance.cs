@@ -50,6 +50,9 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     /// <summary>Other machines can reach the nodes that are started.</summary>
     public bool Listens { get; init; }
 
+    /// <summary>Additional settings for every node, each as `key=value`.</summary>
+    public IReadOnlyList<string> ExtraSettings { get; set; } = [];
+
     /// <summary>There while files of the time with one node have no second replica.</summary>
     public string ReplicasMark => Of("replicas.later");
 
@@ -209,6 +212,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             "eos.http.port-fallback=on",
             "eos.resp.port-fallback=on",
             "eos.gateway.replicas=2",
+            .. ExtraSettings,
         ];
         if (Nodes.Count == 1)
             settings.Add("eos.gateway.one-replica-alone=on");
