@@ -1,6 +1,8 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Net;
 using System.Text;
+using Amazon.Runtime;
 using Eos.Kernel;
 using Eos.Tests.Support;
 
@@ -39,9 +41,7 @@ public sealed class EarlierFolderTests
     public async Task An_earlier_folder_has_its_files_attributes_quota_and_keys_and_gets_packs_on_command(int format)
     {
         await using var node = new EosProcess();
-        await UnpackAsync(format, node.Data);
-        var port = (await File.ReadAllTextAsync(Path.Combine(node.Data, "remoting.port"))).Trim(); // the member's name
-        await node.StartAsync("--set", $"akka.remote.dot-netty.tcp.port={port}");
+        await StartOnFolderAsync(node, format);
 
         var seen = new StringBuilder();
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
@@ -79,6 +79,97 @@ public sealed class EarlierFolderTests
         Assert.Equal(3, state.Number("PRAGMA user_version"));
     }
 
+    /// <summary>Release 0.4.0 has created this instance, and was killed. Its credentials are examples.</summary>
+    [Fact]
+    public async Task A_folder_of_format_5_has_its_files_users_teams_acls_and_bucket()
+    {
+        await using var node = new EosProcess();
+        await StartOnFolderAsync(node, 5, "--set", "eos.fst.filesystems=3");
+
+        var numbers = string.Concat(Enumerable.Range(1, 100_000).Select(n => $"{n}\n"));
+        Assert.Equal(numbers, await MustAsync(node, "cat /eos/dev/lab/g"));
+        Assert.Equal(numbers, await MustAsync(node, "cat /eos/dev/lab/rs/f"));
+        Assert.Equal("last\n", await MustAsync(node, "cat /eos/dev/lab/last"));
+        Assert.Equal("private\n", await MustAsync(node, "cat /eos/dev/home/user1/link"));
+        Assert.StartsWith("path=/eos/dev/lab state=ready ", await MustAsync(node, "tree ls -m"));
+        await HasAccountsAsync(node);
+        await HasAclsAsync(node);
+        await HasVersionedBucketWithPolicyAsync(node);
+
+        await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
+        await StoresSmallFilesAsync(node, line, "new", hasPacks: true);
+        await line.SettlesWithoutDifferencesAsync();
+        Assert.Equal("5\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+    }
+
+    private static async Task HasAccountsAsync(EosProcess node)
+    {
+        Assert.Equal(
+            """
+            name=user1 uid=70000 state=active teams=team1 home=/eos/dev/home/user1
+            name=user2 uid=70001 state=invited teams=team1 home=/eos/dev/home/user2
+            name=user3 uid=70002 state=disabled teams= home=/eos/dev/home/user3
+
+            """,
+            await MustAsync(node, "user ls -m")
+        );
+        Assert.Equal(
+            "name=team1 gid=70004 members=user1,user2 directory=/eos/dev/teams/team1\n",
+            await MustAsync(node, "team ls -m")
+        );
+
+        (string, string?)[] user = [("XDG_CONFIG_HOME", node.Scratch("config"))];
+        string[] login = ["login", "--user", "user1", $"http://{node.Status.Http}"];
+        (await Child.RunAsync("eos-cli.dll", login, user, "example-only-password\n"u8.ToArray())).MustBe(
+            Errno.None,
+            ""
+        );
+        (await Child.RunAsync("eos-cli.dll", ["cat", "/eos/dev/home/user1/own"], user)).MustBe(Errno.None, "private");
+    }
+
+    private static async Task HasAclsAsync(EosProcess node)
+    {
+        Task<Outcome> ReadAsAsync(string uid, string path) => node.CliAsync("-r", uid, uid, "cat", path);
+
+        Assert.Contains(
+            "sys.posix.acl=\"u:70001:r--,g::---\"",
+            await MustAsync(node, "attr ls /eos/dev/home/user1/own")
+        );
+        Assert.Contains(
+            "sys.posix.default=\"u::rwx,g::rwx,o::---\"",
+            await MustAsync(node, "attr ls /eos/dev/teams/team1")
+        );
+        Assert.Equal("g:team1:t\n", await MustAsync(node, "acl -l /eos/dev/teams/team1"));
+        (await ReadAsAsync("70000", "/eos/dev/teams/team1/f")).MustBe(Errno.None, "team");
+        (await ReadAsAsync("70002", "/eos/dev/teams/team1/f")).MustBe(Errno.AccessDenied, "no permission");
+        (await ReadAsAsync("70001", "/eos/dev/home/user1/own")).MustBe(Errno.AccessDenied, "no permission");
+    }
+
+    private static async Task HasVersionedBucketWithPolicyAsync(EosProcess node)
+    {
+        using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
+        var versions = new List<string>();
+        foreach (var version in (await owner.ListVersionsAsync("site")).Versions)
+        {
+            using var stored = await owner.GetObjectAsync("site", version.Key, version.VersionId);
+            using var reader = new StreamReader(stored.ResponseStream);
+            versions.Add($"{version.Key} {version.VersionId} {await reader.ReadToEndAsync()}");
+        }
+
+        Assert.Equal(
+            ["closed 000000000000000b three", "open/a 000000000000000a two", "open/a 0000000000000009 one"],
+            versions
+        );
+
+        using var anonymous = DirectHttp.Client(Eventually.Timeout);
+        Assert.Equal("two", await anonymous.GetStringAsync($"http://{node.Status.S3}/site/open/a"));
+        using var closed = await anonymous.GetAsync($"http://{node.Status.S3}/site/closed");
+        Assert.Equal(HttpStatusCode.Forbidden, closed.StatusCode);
+    }
+
+    private static async Task<string> MustAsync(EosProcess node, string line) =>
+        (await node.CliAsync(line.Split(' '))).MustBe(Errno.None, "").Output;
+
     private static async Task HasFilesOfFormat4Async(CommandLineInProcess line)
     {
         async Task<string> CatAsync(string name) => (await line.RunAsync(["cat", $"/eos/dev/third/{name}"])).Output;
@@ -104,6 +195,13 @@ public sealed class EarlierFolderTests
             hasPacks,
             Directory.GetDirectories(node.Data, ".eospacks", SearchOption.AllDirectories).Length > 0
         );
+    }
+
+    private static async Task StartOnFolderAsync(EosProcess node, int format, params string[] options)
+    {
+        await UnpackAsync(format, node.Data);
+        var port = (await File.ReadAllTextAsync(Path.Combine(node.Data, "remoting.port"))).Trim(); // the member's name
+        await node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={port}", .. options]);
     }
 
     private static async Task UnpackAsync(int format, string to)
