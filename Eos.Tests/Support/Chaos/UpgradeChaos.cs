@@ -10,22 +10,24 @@ namespace Eos.Tests.Support.Chaos;
 /// </summary>
 internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeChaos.Step step, Action<string> say)
 {
-    /// <summary>The node programs before and after the upgrade. The newer one has one format more.</summary>
-    public sealed record Step(string Older, Levels OlderLevels, string Newer, int NewerLevel)
+    /// <summary>The node programs before and after the upgrade. They must differ in version or in levels.</summary>
+    public sealed record Step(string Older, Levels OlderLevels, string Newer, Levels NewerLevels)
     {
+        /// <summary>The levels are those of release 0.4.0.</summary>
         public static Step FromLastRelease(string program) =>
-            new(
-                program,
-                Levels.Parse("messages 1..3, formats 3..4")!,
-                EosProcess.ThisBuild,
-                Levels.OfThisBuild.Messages.Highest
-            );
+            new(program, Levels.Parse("messages 1..3, formats 3..5")!, EosProcess.ThisBuild, Levels.OfThisBuild);
 
         public static Step FromThisBuild(string newer) =>
-            new(EosProcess.ThisBuild, Levels.OfThisBuild, newer, NextBuild.Levels.Messages.Highest);
+            new(EosProcess.ThisBuild, Levels.OfThisBuild, newer, NextBuild.Levels);
     }
 
     private int Format => step.OlderLevels.Formats.Highest;
+
+    private int NewerFormat => step.NewerLevels.Formats.Highest;
+
+    private bool ChangesFormat => NewerFormat > Format;
+
+    private int NewerLevel => step.NewerLevels.Messages.Highest;
 
     private int Level => step.OlderLevels.Messages.Highest;
 
@@ -41,7 +43,8 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         say(users.Counts);
         if (faults.Length > 0)
             say(string.Join('\n', nodes.All.Select(node => $"{node.Name}:\n{node.LastLines(1000)}")));
-        await run.RefuseTheWayBackAsync();
+        if (run.ChangesFormat)
+            await run.RefuseTheWayBackAsync();
         return faults;
     }
 
@@ -51,22 +54,28 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await DrainUnderAnUploadAsync(nodes[0]);
         await RestartAsync(0, step.Newer);
         await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages={Level}");
-        await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
+        if (ChangesFormat)
+            await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
         await RestartAsync(1, step.Newer);
         await RestartAsync(0, step.Older);
         await RestartAsync(2, step.Newer);
         await RestartAsync(0, step.Newer);
-        await ExpectAsync("upgrade status -m", $"state=ready format={Format} messages={step.NewerLevel}");
+        var state = ChangesFormat ? "ready" : "finished";
+        await ExpectAsync("upgrade status -m", $"state={state} format={Format} messages={NewerLevel}");
         Assert.All(nodes.All, node => Assert.Equal($"{Format}\n", FormatOf(node)));
 
         users.Phase = "upgrade finish";
-        await ExpectAsync("upgrade finish", $"success: the instance has format {Format + 1}");
-        Assert.All(nodes.All, node => Assert.Equal($"{Format + 1}\n", FormatOf(node)));
+        await ExpectAsync("upgrade finish", $"success: the instance has format {NewerFormat}");
+        Assert.All(nodes.All, node => Assert.Equal($"{NewerFormat}\n", FormatOf(node)));
         await ExpectAsync(
             "upgrade status",
-            $"format {Format + 1}, messages of level {step.NewerLevel}: all nodes have the same"
+            $"format {NewerFormat}, messages of level {NewerLevel}: all nodes have the same"
         );
         await users.GoOnAsync();
+
+        // Without a new format, the earlier version can still return after the finish.
+        if (!ChangesFormat)
+            await RestartAsync(2, step.Older);
     }
 
     /// <summary>The drain waits for an upload that has begun, and no later one is sent to the node.</summary>
@@ -123,7 +132,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         foreach (var subject in new[] { $"the data folder {nodes[2].Data}", "the instance" })
         {
             await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(2));
-            var text = $"{subject} has format {Format + 1}, this version of Eos knows {step.OlderLevels.Formats}";
+            var text = $"{subject} has format {NewerFormat}, this version of Eos knows {step.OlderLevels.Formats}";
             await Eventually.True(() => nodes[2].Log.Contains(text, StringComparison.Ordinal), text);
             File.Delete(Path.Combine(nodes[2].Data, "format"));
         }
