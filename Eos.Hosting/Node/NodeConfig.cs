@@ -139,6 +139,7 @@ public static class NodeConfig
             akka {
               actor.provider = "Eos.Remoting.NodeRefProvider, Eos.Actors"
               actor.default-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Hosting"
+              scheduler.implementation = "Eos.Host.TicklessScheduler, Eos.Hosting"
               cluster.sharding.use-dispatcher = akka.actor.default-dispatcher
               cluster.roles = [{{string.Join(", ", options.Roles.Select(r => $"\"{r}\""))}}]
               remote.dot-netty.tcp.port = 2552

@@ -122,6 +122,20 @@ public sealed class GuestTests : IDisposable
         Assert.Contains("the application has the actor /user/gateway and the shard type 'dir', which Eos needs", error);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_application_keeps_its_own_scheduler(bool raft)
+    {
+        await using var application = await StartAsync(akka => akka.WithEos(Data, eos =>
+            {
+                if (raft)
+                    eos.UseRaft(voters: 1);
+            }));
+
+        Assert.IsType<HashedWheelTimerScheduler>(application.System.Scheduler);
+    }
+
     [Fact]
     public async Task Without_Akka_Hosting_a_node_starts_in_a_few_lines()
     {
