@@ -18,6 +18,9 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
     private bool _hasHandedSinceTick;
     private SnapshotChunk? _installing;
 
+    /// <summary>Whether committed entries may be waiting for the next tick.</summary>
+    public bool HasDeferred => _hasHandedSinceTick && _handed < _told;
+
     public void Commit(LogIndex upTo) => _told = LogIndex.Max(_told, upTo);
 
     public void Applied(LogIndex upTo)

@@ -67,6 +67,9 @@ internal sealed class EffectRunner
         ?? _files.Rebuild?.Describe(State)
         ?? "";
 
+    /// <summary>Whether messages or committed entries are waiting for the next tick.</summary>
+    public bool HasDeferredWork => Outbox.HasDeferred || _applier.HasDeferred;
+
     public ulong NextTag() => ++_tag;
 
     public void Read(IReadOnlyList<IReading> readings)

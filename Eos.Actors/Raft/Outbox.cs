@@ -29,6 +29,9 @@ internal sealed class Outbox(ulong messageBytes)
         _spare.ExceptWith(needed.Select(peer => peer.Key));
     }
 
+    /// <summary>Whether the last <see cref="Post"/> held a message back until the next tick.</summary>
+    public bool HasDeferred { get; private set; }
+
     public void Tick() => _sentSinceTick.Clear();
 
     public void Add(MemberId to, IPeerMessage message)
@@ -44,11 +47,15 @@ internal sealed class Outbox(ulong messageBytes)
     /// <summary>Hands each letter out that is due, in order for each member, and forgets it.</summary>
     public void Post(Action<MemberId, IPeerMessage> send)
     {
+        HasDeferred = false;
         foreach (var (to, letters) in _letters)
         {
             var mayWait = letters is [Append one] && _spare.Contains(to) && Size(one) < MaxDeferredBytes;
             if (mayWait && !_sentSinceTick.Add(to))
+            {
+                HasDeferred = true;
                 continue;
+            }
             foreach (var letter in letters)
                 send(to, letter);
             letters.Clear();

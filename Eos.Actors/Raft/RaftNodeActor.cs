@@ -31,6 +31,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     private readonly RaftNodeParts _parts;
     private readonly RaftNodeFiles _files;
     private readonly EffectRunner _runner;
+    private readonly TickSchedule _ticks;
     private readonly PeerTable _peers;
     private readonly MemberTraces _traces;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -55,6 +56,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         _runner = new EffectRunner(files, Qdb.Limits, parts.Clock, Self, text =>
             _log.Info("{0}: {1}", parts.Self, text)
         );
+        _ticks = new TickSchedule(State.Settings.Heartbeat);
         _traces = new MemberTraces(files.Log.Contents.Traces, files.Log.Trace);
         _peers = new PeerTable(Context, Mine, Validate, Heard, text => _log.Warning("{0}: {1}", parts.Self, text));
         _leadership = Leadership();
@@ -74,7 +76,6 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer("beat", new Beat(), TimeSpan.Zero, State.Settings.Heartbeat / 10);
         Timers.StartPeriodicTimer("greet", new Greet(), TimeSpan.Zero, Qdb.HandshakeInterval);
         _files.Upcalls.Attach(Self);
         _log.Info("{0}: {1}", _parts.Self, _files.Report.Opened);
@@ -138,7 +139,11 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             if (_peers.Sender(Sender, _runner.Now) is { } from)
                 Gather(now => new Received(now, from, m));
         });
-        Receive<Beat>(_ => Gather(now => new Tick(now)));
+        Receive<Beat>(_ =>
+        {
+            _ticks.TimerFired();
+            FlushSoon();
+        });
         Receive<Upcalls.Wake>(_ => Round());
         Receive<Flush>(_ => Round());
         Receive<Greet>(_ => GreetAll());
@@ -231,6 +236,8 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     private void Round()
     {
         _flushing = false;
+        if (_ticks.TryTick(_parts.Clock.Now))
+            _came.Add(now => new Tick(now));
         (_came, _next) = (_next, _came);
         try
         {
@@ -254,6 +261,8 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             return;
         _runner.Requests.Look(State);
         _runner.Outbox.Post(Post);
+        if (_ticks.NextTimer(State, _runner.HasDeferredWork, _runner.Now) is { } delay)
+            Timers.StartSingleTimer(nameof(Beat), new Beat(), delay);
         TellLeadership();
     }
 

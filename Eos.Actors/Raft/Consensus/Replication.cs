@@ -89,10 +89,12 @@ public static class Replication
         return now - s.Lead.LastHeartbeat >= s.Settings.Heartbeat ? step.Then(x => Beat(x, now)) : step;
     }
 
+    internal static TimeSpan ResponseTimeout(RaftState s) => s.Settings.Heartbeat * 2;
+
     /// <summary>What has been unanswered for too long is asked again.</summary>
     private static Progress ApplyTimeout(RaftState s, Progress p, Instant now)
     {
-        if (p.Waiting is not { } since || now - since < s.Settings.Heartbeat * 2)
+        if (p.Waiting is not { } since || now - since < ResponseTimeout(s))
             return p;
         if (p.Mode != ProgressMode.Snapshot)
             return p.ToProbe(p.Match.Next);
