@@ -8,7 +8,10 @@ namespace Eos.Kernel;
 /// Runs short pieces of work on few threads of the pool. The pool wakes a thread for each piece, which costs more than
 /// most turns of an actor. Here a thread goes on with what its last piece has added.
 /// </summary>
-/// <remarks>Work that blocks holds others up for two looks at most: then a further thread starts.</remarks>
+/// <remarks>
+/// Work that arrives at an idle queue starts on a <see cref="StandbyThread"/>. If a work item blocks, the watchdog
+/// starts another thread within two intervals.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkQueue
 {
@@ -30,7 +33,8 @@ public sealed class WorkQueue
 
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _work = new();
     private readonly int _maxThreads;
-    private readonly Timer _timer;
+    private readonly WatchdogTimer _timer;
+    private readonly StandbyThread _standby;
     private long _added;
     private long _taken;
     private long _addedAtLook;
@@ -41,7 +45,8 @@ public sealed class WorkQueue
     public WorkQueue(int mostThreads)
     {
         _maxThreads = mostThreads;
-        _timer = new Timer(_ => Look());
+        _timer = new WatchdogTimer(Look);
+        _standby = new StandbyThread("work-queue", ServeOnOwnThread);
     }
 
     public static WorkQueue Shared { get; } = new(Math.Max(2, Environment.ProcessorCount));
@@ -107,8 +112,10 @@ public sealed class WorkQueue
 
     private void StartThread()
     {
-        Interlocked.Increment(ref _threads);
+        var isFirst = Interlocked.Increment(ref _threads) == 1;
         Interlocked.Increment(ref _starting);
+        if (isFirst && _standby.TryRun())
+            return;
         ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.ServeOnOwnThread(), this, preferLocal: false);
     }
 
@@ -142,15 +149,26 @@ public sealed class WorkQueue
     private void Leave()
     {
         _served = null;
-        Interlocked.Decrement(ref _threads);
+        var isLast = Interlocked.Decrement(ref _threads) == 0;
         if (!_work.IsEmpty)
             StartThreadOrWatch();
+        else if (isLast && Volatile.Read(ref _isWatched))
+            StopWatching();
     }
 
     private void Watch()
     {
         if (!Volatile.Read(ref _isWatched) && !Interlocked.Exchange(ref _isWatched, true))
-            _timer.Change(LookInterval, Timeout.InfiniteTimeSpan);
+            _timer.Change(LookInterval);
+    }
+
+    /// <summary>Work that arrives meanwhile may rely on the stopped timer, so the queue is checked again.</summary>
+    private void StopWatching()
+    {
+        _timer.Change(Timeout.InfiniteTimeSpan);
+        Interlocked.Exchange(ref _isWatched, false);
+        if (!_work.IsEmpty)
+            Watch();
     }
 
     /// <summary>Starts a further thread if work has waited since the last look.</summary>
