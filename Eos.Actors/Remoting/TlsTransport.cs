@@ -196,7 +196,6 @@ public sealed class TlsTransport : Transport
     private async Task AcceptAsync(Socket listener, Task<IAssociationEventListener> associations)
     {
         var engine = await associations.ConfigureAwait(false);
-        using var pause = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         while (true)
         {
             try
@@ -215,6 +214,7 @@ public sealed class TlsTransport : Transport
             {
                 // The caller has gone already, or there are too many open files: the next one may do.
                 _log.Warning("a connection could not be accepted: {0}", e.Message);
+                using var pause = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
                 await pause.WaitForNextTickAsync().ConfigureAwait(false);
             }
         }
