@@ -30,7 +30,7 @@ internal sealed record ObjectServer(string Name, int Port, IAsyncDisposable Proc
         return Processes.DisposeAsync();
     }
 
-    private async Task<ObjectServer> ReadyAsync()
+    public async Task<ObjectServer> ReadyAsync()
     {
         await ServerProcess.UntilAsync(
             async () =>
