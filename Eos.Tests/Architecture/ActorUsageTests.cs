@@ -39,7 +39,10 @@ public sealed class ActorUsageTests
             "Persist" or "PersistAsync" when call.Ancestors().Any(IsLoop) => "AK1006: use PersistAll, not a loop",
             "ActorOf" when $"{call.Expression}".StartsWith("Context.System.", StringComparison.Ordinal) =>
                 "AK1008: an actor creates its children with Context.ActorOf",
-            "Receive" or "ReceiveAny" or "Command" or "CommandAny" when call.ArgumentList.Arguments.Any(IsAsyncLambda) =>
+            "Receive"
+            or "ReceiveAny"
+            or "Command"
+            or "CommandAny" when call.ArgumentList.Arguments.Any(IsAsyncLambda) =>
                 "AK2003 to AK2005: this handler is async void; use the method that ends in Async",
             _ => null,
         };
@@ -54,5 +57,6 @@ public sealed class ActorUsageTests
         node is ForStatementSyntax or CommonForEachStatementSyntax or WhileStatementSyntax or DoStatementSyntax;
 
     private static bool IsAsyncLambda(ArgumentSyntax argument) =>
-        argument.Expression is AnonymousFunctionExpressionSyntax lambda && lambda.Modifiers.Any(SyntaxKind.AsyncKeyword);
+        argument.Expression is AnonymousFunctionExpressionSyntax lambda
+        && lambda.Modifiers.Any(SyntaxKind.AsyncKeyword);
 }

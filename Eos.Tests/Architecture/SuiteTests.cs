@@ -53,7 +53,7 @@ public sealed class SuiteTests
     [InlineData(nameof(SkippedTests.NeedsProgram), false, false)]
     [InlineData(nameof(SkippedTests.NeedsProgram), true, true)]
     [InlineData(nameof(SkippedTests.NeedsProcessor), true, false)]
-    public void A_strict_run_fails_a_test_that_lacks_a_program(string method, bool isStrict, bool fails)
+    public async Task A_strict_run_fails_a_test_that_lacks_a_program(string method, bool isStrict, bool fails)
     {
         var assembly = Reflector.Wrap(typeof(SuiteTests).Assembly);
         var sink = new NullMessageSink();
@@ -62,11 +62,13 @@ public sealed class SuiteTests
         var testMethod = new TestMethod(testClass, testClass.Class.GetMethod(method, false));
         using var found = new XunitTestCase(sink, TestMethodDisplay.Method, TestMethodDisplayOptions.None, testMethod);
         using var discoverer = new SuiteDiscoverer(assembly, new NoSources(), sink, isStrict);
+        using var bus = new SynchronousMessageBus(sink, stopOnFail: false);
+        using var cancel = new CancellationTokenSource();
 
-        var test = discoverer.Prepare(found);
+        var test = (IXunitTestCase)discoverer.Prepare(found);
+        var summary = await test.RunAsync(sink, bus, [], new ExceptionAggregator(), cancel);
 
-        Assert.Equal(fails, test is ExecutionErrorTestCase { SkipReason: null });
-        Assert.Equal(fails, test.SkipReason is null);
+        Assert.Equal(fails ? (1, 0) : (0, 1), (summary.Failed, summary.Skipped));
         Assert.Equal([Suites.Quick], test.Traits[Suites.Trait]);
     }
 

@@ -39,7 +39,9 @@ internal static class GateNodes
             var program = arguments.FindIndex(name => name is "Eos.Host" or "Eos.Host.dll" or "eos" or "eos.dll");
             return program >= 0
                 && (arguments[program] is "Eos.Host" or "Eos.Host.dll" || arguments[program + 1] == "server")
-                && File.ReadAllText($"{process}/environ").Split('\0').Contains($"{RunVariable}={Environment.ProcessId}");
+                && File.ReadAllText($"{process}/environ")
+                    .Split('\0')
+                    .Contains($"{RunVariable}={Environment.ProcessId}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

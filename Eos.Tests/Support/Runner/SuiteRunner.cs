@@ -17,7 +17,7 @@ internal sealed class SuiteRunner(
 {
     private static readonly SemaphoreSlim ProcessLane = new(1);
 
-    /// <summary>Whether a collection that starts processes is running, which keeps all others of them waiting.</summary>
+    /// <summary>Whether a collection that starts processes is running, so that the others wait.</summary>
     public static bool IsProcessLaneTaken => ProcessLane.CurrentCount == 0;
 
     protected override async Task<RunSummary> RunTestCollectionAsync(
