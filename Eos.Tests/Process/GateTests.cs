@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 public sealed class GateTests
 {
     /// <summary>Each start costs about ten seconds of the gate. A further test with nodes belongs in a suite.</summary>
-    private const int MaxNodeStarts = 30;
+    private const int MaxNodeStarts = 24;
 
     [Fact]
     public async Task The_gate_starts_a_limited_number_of_nodes()
