@@ -21,10 +21,8 @@ public sealed class IdleBench : IBenchmark
         var window = TimeSpan.FromSeconds(args is [var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 10);
         Console.WriteLine($"{"system", -8}{"nodes", 6}{"wake-ups/s", 12}{"CPU ms/s", 10}{"resident MiB", 14}");
         foreach (var nodes in NodeCounts)
-        {
             await MeasureAsync("eos", folder => MeasureEosAsync(folder, nodes, window));
-            await MeasureAsync("minio", folder => MeasureMinioAsync(folder, nodes, window));
-        }
+        await MeasureAsync("minio", folder => MeasureMinioAsync(folder, window));
     }
 
     private static async Task MeasureAsync(string system, Func<string, Task<Usage[]>> measure)
@@ -66,12 +64,13 @@ public sealed class IdleBench : IBenchmark
     }
 
     /// <summary>Returns no windows if MinIO is not installed.</summary>
-    private static async Task<Usage[]> MeasureMinioAsync(string folder, int count, TimeSpan window)
+    private static async Task<Usage[]> MeasureMinioAsync(string folder, TimeSpan window)
     {
-        if (MinioNodes.Start(folder, count, count) is not { } nodes)
+        if (MinioNodes.Start(folder, 1, 1) is not { } nodes)
             return [];
 
-        await using var server = await new ObjectServer("minio", nodes.Port, nodes).ReadyAsync();
+        await using var server = new ObjectServer("minio", nodes.Port, nodes);
+        await server.ReadyAsync();
         return await SampleAsync(nodes.Processes, window);
     }
 
