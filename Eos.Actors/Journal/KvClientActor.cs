@@ -29,6 +29,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private readonly Dictionary<MemberId, IActorRef> _endpoints = [];
     private readonly Action<MemberId?>? _leads;
     private readonly GroupFigures _figures;
+    private readonly CallTimer _timer;
     private MemberId? _told;
     private readonly Inlet<(KvCall Call, MemberId By, KvFate Fate)> _fates;
     private LeaderRoute _route = LeaderRoute.None;
@@ -52,6 +53,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         _figures = figures;
         _leads = leads;
         _fates = new(Self, Told.Instance);
+        _timer = new CallTimer(settings.Tick, delay => Timers.StartSingleTimer(nameof(Tick), Tick.Instance, delay));
         if (served() is { } group)
             Know(group);
     }
@@ -135,6 +137,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         _figures.Began();
         if (call.Within is { } within)
             call.Deadline = now + within;
+        _timer.FireBy(call.Deadline, now);
         if (call.Question is null)
             _waiting.Enqueue(call);
         else
@@ -163,14 +166,14 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             _entries.Add(call);
             _fresh.Add(call);
         }
-        if (IsBusy && !Timers.IsTimerActive(nameof(Tick)))
-            Timers.StartSingleTimer(nameof(Tick), Tick.Instance, _settings.Tick);
+        var now = Now;
         if (_route.Target is not { } target)
         {
+            if (!_entries.IsEmpty || _questions.Count > 0)
+                _timer.FireBy(now, now);
             _fresh.Clear();
             return;
         }
-        var now = Now;
         List<KvCall> due = _isDue ? [.. Open().Where(c => c.Due <= now && !c.IsAnswered)] : [.. _fresh];
         _fresh.Clear();
         _isDue = false;
@@ -185,9 +188,8 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             SendWithin(own.Member, target, due);
         else
             SendAway(target, due, now);
+        _timer.FireBy(due.Min(call => call.Due), now);
     }
-
-    private bool IsBusy => !_entries.IsEmpty || _questions.Count > 0 || _waiting.Count > 0;
 
     private IEnumerable<KvCall> Open() => _entries.Open().Concat(_questions.Values);
 
@@ -298,6 +300,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             (_route, atOnce) = _route.Refused(by, leader);
         call.Asked = null;
         call.Due = atOnce ? TimeSpan.Zero : Now + _settings.Pause;
+        _timer.FireBy(call.Due, Now);
         if (!atOnce)
             return;
         _isDue = true;
@@ -357,6 +360,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         }
         _isDue = true;
         Send();
+        _timer.Restart(Open(), _waiting, now);
     }
 
     private sealed class Flush

@@ -184,7 +184,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(
                 "look",
                 new LookTick(),
-                _state.Phase == FormationPhase.Member ? _settings.MemberLook : _settings.Look
+                _state.Phase == FormationPhase.Member ? PollGrid.NextDelay(_settings.MemberLook) : _settings.Look
             );
     }
 

@@ -48,15 +48,17 @@ public sealed class ClusterLook(KvClient client)
     /// <summary>Null when the group does not answer in time.</summary>
     public async Task<ClusterPicture?> TakeAsync(TimeSpan within)
     {
-        if (
-            await client.LookAsync(new ReadConfiguration("", _last.Version), within).ConfigureAwait(false)
-            is not ConfigurationRead read
-        )
+        // One round trip is enough if the configuration is unchanged, because an earlier read has returned it.
+        var configuration = client.LookAsync(new ReadConfiguration("", _last.Version), within);
+        var (sessions, role) = ReadLeases(within);
+        if (await configuration.ConfigureAwait(false) is not ConfigurationRead read)
             return null;
         if (read.Values is not null)
+        {
             _last = read;
-        var sessions = client.LookAsync(new LookAtLeases(NodeSession.Prefix), within);
-        var role = client.LookAsync(new LookAtLeases(MasterProtocol.LeaseName), within);
+            (sessions, role) = ReadLeases(within);
+        }
+
         return await sessions.ConfigureAwait(false) is Leases a && await role.ConfigureAwait(false) is Leases b
             ? new ClusterPicture(
                 _last.Version,
@@ -66,4 +68,10 @@ public sealed class ClusterLook(KvClient client)
             )
             : null;
     }
+
+    private (Task<IAnswer> Sessions, Task<IAnswer> Role) ReadLeases(TimeSpan timeout) =>
+        (
+            client.LookAsync(new LookAtLeases(NodeSession.Prefix), timeout),
+            client.LookAsync(new LookAtLeases(MasterProtocol.LeaseName), timeout)
+        );
 }

@@ -76,6 +76,12 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
                 );
             _cluster.Down(_cluster.SelfAddress);
         }
+        if (_members.Count == 0)
+        {
+            LookAfter(_settings.LongestWatch);
+            return;
+        }
+
         Incarnation[] known = [.. _members];
         _group
             .Client.LookAsync(new LookAtLeases(NodeSession.Prefix), _settings.Patience)
@@ -114,7 +120,8 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
         );
     }
 
-    private void LookAfter(TimeSpan pause) => Timers.StartSingleTimer("look", new LookTick(), pause);
+    private void LookAfter(TimeSpan pause) =>
+        Timers.StartSingleTimer("look", new LookTick(), PollGrid.NextDelay(pause));
 
     private static string Host(string place) => place[..place.LastIndexOf(':')];
 

@@ -59,7 +59,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     /// <summary>Follows the group until it is cancelled.</summary>
     public async Task KeepAsync(TimeSpan interval, CancellationToken cancel)
     {
-        using var timer = new PeriodicTimer(interval);
+        using var timer = new PollTimer(interval);
         await using var ending = cancel.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
         {

@@ -91,6 +91,7 @@ internal sealed class Incarnation
                 store.CheckMember();
             if (_options.Roles.Contains(EosNode.Fst))
                 OwnJournal.WarmUp(_system);
+            GossipThrottle.Start(_system);
             await OpenEndpointsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);
@@ -212,7 +213,7 @@ internal sealed class Incarnation
     private async Task WatchAsync(IActorRef member)
     {
         using var meter = new NodeMeter(_system.Settings.Config, () => _member);
-        using var timer = new PeriodicTimer(Watch);
+        using var timer = new PollTimer(Watch);
         do
         {
             try

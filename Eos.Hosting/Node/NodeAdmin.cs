@@ -113,7 +113,7 @@ internal sealed class NodeAdmin
 
     private async Task RepeatAsync(Func<Task> work)
     {
-        using var timer = new PeriodicTimer(Look);
+        using var timer = new PollTimer(Look);
         do
         {
             try

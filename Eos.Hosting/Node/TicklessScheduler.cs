@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
+using Eos.Kernel;
 
 namespace Eos.Host;
 
@@ -12,12 +12,18 @@ namespace Eos.Host;
 /// </summary>
 internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
+    /// <summary>The messages that drive gossip and leader actions. Akka.NET keeps their types internal.</summary>
+    internal static readonly IReadOnlyList<string> MembershipTicks =
+    [
+        "Akka.Cluster.InternalClusterAction+GossipTick",
+        "Akka.Cluster.InternalClusterAction+LeaderActionsTick",
+    ];
+
     /// <summary>Limits longer delays, so that due times cannot overflow.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(36_500);
 
     private static readonly TimeSpan MaxSleep = TimeSpan.FromHours(1);
 
-    private readonly long _started = Stopwatch.GetTimestamp();
     private readonly Lock _gate = new();
     private readonly AutoResetEvent _wakeUp = new(initialState: false);
     private readonly TimerHeap _timers;
@@ -50,7 +56,25 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     protected override DateTimeOffset TimeNow => TimeProvider.System.GetUtcNow();
 
-    private TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
+    private static TimeSpan Elapsed => PollGrid.Now;
+
+    /// <summary>Slows down the cluster's gossip and leader actions, or restores their configured intervals.</summary>
+    public void SetMembershipThrottled(bool isThrottled)
+    {
+        lock (_gate)
+        {
+            if (_isStopped || isThrottled == _timers.IsThrottled)
+                return;
+            if (isThrottled)
+            {
+                _timers.Throttle();
+                return;
+            }
+
+            _timers.Resume(Elapsed);
+            _wakeUp.Set();
+        }
+    }
 
     /// <summary>Fires every pending timer once, as Akka.NET requires, so that nothing waits for one forever.</summary>
     public void Dispose()
@@ -82,7 +106,11 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         object message,
         IActorRef sender,
         ICancelable cancelable
-    ) => Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+    )
+    {
+        var isThrottleable = IsMembershipTick(message) && interval < TimerHeap.ThrottledInterval;
+        Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable, isThrottleable);
+    }
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
         Schedule(delay, TimeSpan.Zero, action, cancelable);
@@ -106,9 +134,17 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private static TimeSpan Limit(TimeSpan time) => TimeSpan.FromTicks(Math.Clamp(time.Ticks, 0, MaxDelay.Ticks));
 
-    private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
+    private static bool IsMembershipTick(object message) => MembershipTicks.Contains(message.GetType().FullName);
+
+    private void Schedule(
+        TimeSpan delay,
+        TimeSpan interval,
+        Action action,
+        ICancelable? cancelable,
+        bool isThrottleable = false
+    )
     {
-        var entry = new TimerHeap.Entry(action, Limit(interval), cancelable);
+        var entry = new TimerHeap.Entry(action, Limit(interval), cancelable) { IsThrottleable = isThrottleable };
         lock (_gate)
         {
             if (_isStopped)

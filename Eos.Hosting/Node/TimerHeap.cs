@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Kernel;
 
 namespace Eos.Host;
 
@@ -10,6 +11,9 @@ namespace Eos.Host;
 internal sealed class TimerHeap(TimeSpan resolution)
 {
     internal const int MinCountToPurge = 1024;
+
+    /// <summary>The interval of throttleable timers while they are throttled.</summary>
+    internal static readonly TimeSpan ThrottledInterval = TimeSpan.FromSeconds(1);
 
     private const int CoarseSteps = 5;
 
@@ -24,6 +28,23 @@ internal sealed class TimerHeap(TimeSpan resolution)
     /// <summary>Includes canceled timers that have not been removed yet.</summary>
     public int Count => _entries.Count;
 
+    public bool IsThrottled { get; private set; }
+
+    /// <summary>Slows down the throttleable timers from their next period on.</summary>
+    public void Throttle() => IsThrottled = true;
+
+    /// <summary>Restores the intervals of the throttleable timers, and makes them due now.</summary>
+    public void Resume(TimeSpan now)
+    {
+        IsThrottled = false;
+        var throttled = _entries.UnorderedItems.Select(item => item.Element).Where(entry => entry.IsThrottleable);
+        foreach (var entry in throttled.ToList())
+        {
+            _entries.Remove(entry, out _, out _);
+            Add(entry, now, TimeSpan.Zero);
+        }
+    }
+
     /// <summary>Adds a timer, and returns the time at which it first fires.</summary>
     public TimeSpan Add(Entry entry, TimeSpan now, TimeSpan delay)
     {
@@ -37,11 +58,12 @@ internal sealed class TimerHeap(TimeSpan resolution)
     /// <summary>Adds a periodic timer again after it has fired. Periods that were missed are skipped.</summary>
     public void Repeat(Entry entry, TimeSpan now)
     {
-        var missed = (now - entry.Due).Ticks / entry.Interval.Ticks;
-        entry.Due += TimeSpan.FromTicks((missed + 1) * entry.Interval.Ticks);
+        var interval = entry.IsThrottleable && IsThrottled ? ThrottledInterval : entry.Interval;
+        var missed = (now - entry.Due).Ticks / interval.Ticks;
+        entry.Due = PollGrid.Align(entry.Due + TimeSpan.FromTicks((missed + 1) * interval.Ticks), interval, now);
 
         // A multiple of the coarse step keeps its exact period on that grid. Only its phase moves.
-        var isCoarse = IsLong(entry.Interval) || entry.Interval.Ticks % _coarse.Ticks == 0;
+        var isCoarse = IsLong(interval) || interval.Ticks % _coarse.Ticks == 0;
         Enqueue(entry, isCoarse ? _coarse : resolution);
     }
 
@@ -85,6 +107,8 @@ internal sealed class TimerHeap(TimeSpan resolution)
         public Action Action => action;
 
         public TimeSpan Interval => interval;
+
+        public bool IsThrottleable { get; init; }
 
         public bool IsCanceled => cancelable is { IsCancellationRequested: true };
 

@@ -18,6 +18,8 @@ namespace Eos.Host.Resp;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespServer : IAsyncDisposable
 {
+    private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromSeconds(1);
+
     private const int SocketBuffer = 64 * 1024;
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
     private readonly CancellationTokenSource _stop = new();
@@ -279,11 +281,13 @@ public sealed class RespServer : IAsyncDisposable
     /// </summary>
     private async Task WatchAsync()
     {
-        using var timer = new PeriodicTimer(Settings.CheckInterval);
+        using var timer = new PollTimer(Settings.CheckInterval);
         try
         {
             while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
             {
+                var isIdle = Clients == 0 && Settings.CheckInterval < IdleCheckInterval;
+                timer.Interval = isIdle ? IdleCheckInterval : Settings.CheckInterval;
                 Statistics.Turn();
                 if (Group.View is { Leads: false } view)
                     foreach (var subscriber in Hub.Everyone())

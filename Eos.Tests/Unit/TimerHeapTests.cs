@@ -57,6 +57,37 @@ public sealed class TimerHeapTests
     }
 
     [Fact]
+    public void Polls_with_different_phases_wake_the_scheduler_twice_a_second()
+    {
+        var random = new Random(1);
+        foreach (var interval in (int[])[500, 500, 500, 1000, 1000, 2000, 5000])
+            _timers.Add(Periodic(interval), Ms(random.Next(1000)), TimeSpan.Zero);
+
+        var times = Enumerable.Range(0, 100).Select(_ => FireNext()).ToList();
+        Assert.Equal([Ms(3000), Ms(3500)], times.Where(time => time >= Ms(3000) && time < Ms(4000)).Distinct());
+    }
+
+    [Fact]
+    public void A_throttled_timer_fires_once_a_second_and_at_once_when_it_is_resumed()
+    {
+        _timers.Add(new(() => { }, Ms(50), null) { IsThrottleable = true }, Ms(0), Ms(50));
+        _timers.Throttle();
+        Assert.Equal([Ms(50), Ms(1000), Ms(2000)], [FireNext(), FireNext(), FireNext()]);
+
+        _timers.Resume(Ms(2100));
+        Assert.Equal([Ms(2100), Ms(2150), Ms(2200)], [FireNext(), FireNext(), FireNext()]);
+        Assert.Equal(1, _timers.Count);
+    }
+
+    [Fact]
+    public void Throttling_leaves_other_timers_alone()
+    {
+        _timers.Add(Periodic(50), Ms(0), Ms(50));
+        _timers.Throttle();
+        Assert.Equal([Ms(50), Ms(100)], [FireNext(), FireNext()]);
+    }
+
+    [Fact]
     public void A_periodic_timer_skips_the_periods_of_a_pause()
     {
         _timers.Add(Periodic(100), Ms(0), Ms(100));
