@@ -8,8 +8,8 @@ using Eos.Traffic;
 namespace Eos;
 
 /// <summary>
-/// What <see cref="AdminSerializer"/> knows: messages between nodes that are never stored and never hot. Names of
-/// types and fields travel, so they never change.
+/// The messages that <see cref="AdminSerializer"/> handles: infrequent ones between nodes, never stored. Type and field
+/// names are serialized and must not change.
 /// </summary>
 internal static class AdminMessages
 {
@@ -39,7 +39,7 @@ internal static class AdminMessages
             typeof(UpkeepProtocol.Done),
         };
 
-    /// <summary>The types of their fields, apart from numbers, flags and text.</summary>
+    /// <summary>The field types of the messages, other than numbers, booleans and strings.</summary>
     public static IEnumerable<Type> Parts =>
         [
             typeof(DirectoryId),

@@ -5,15 +5,15 @@ using Eos.Wire;
 namespace Eos;
 
 /// <summary>
-/// Hyperion for <see cref="AdminMessages"/>. Akka's own serializer for it has one set of settings for each actor
-/// system, which belongs to an embedding application.
+/// Serializes <see cref="AdminMessages"/> with Hyperion. Akka's Hyperion serializer is not used, because its settings
+/// are per actor system and belong to the embedding application.
 /// </summary>
 internal sealed class AdminSerializer(ExtendedActorSystem system) : Serializer(system)
 {
-    /// <summary>Stands before every message; never changes.</summary>
+    /// <summary>The serializer id, which is sent with every message and must not change.</summary>
     public const int Id = 1954;
 
-    /// <summary>Hyperion starts with the first message, not with the node.</summary>
+    /// <summary>Created on first use, so that Hyperion does not initialize at node startup.</summary>
     private static readonly Lazy<HyperionCodec> Codec = new(() => new([.. AdminMessages.All, .. AdminMessages.Parts]));
 
     public override int Identifier => Id;

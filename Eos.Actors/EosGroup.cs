@@ -3,23 +3,23 @@ using Akka.Actor;
 
 namespace Eos;
 
-/// <summary>The replicated group of the instance, as a node sees it.</summary>
-/// <param name="Member">The member on this node; nobody if there is none.</param>
-/// <param name="Members">Where all of them are, "host:port" of remoting.</param>
+/// <summary>Describes a node's connection to the instance's metadata group.</summary>
+/// <param name="Member">The group member on this node, or <c>Nobody</c> if there is none.</param>
+/// <param name="Members">The remoting addresses of all members, as "host:port".</param>
 public sealed record EosGroup(IActorRef Member, ImmutableArray<string> Members)
 {
     /// <summary>
-    /// Compacts the member's files and tells, on any thread, how many bytes they had and have, and what was wrong;
-    /// null: there is no member here.
+    /// Compacts the local member's files, then calls back on any thread with the sizes before and after, in bytes, and
+    /// any error. Null if this node has no member.
     /// </summary>
     public Action<Action<ulong, ulong, string>>? Compact { get; init; }
 
-    /// <summary>Shards of directories, as the cluster has agreed; null: as this node's settings say.</summary>
+    /// <summary>The cluster's number of directory shards, or null to use this node's setting.</summary>
     public int? Shards { get; init; }
 
-    /// <summary>This node's part in the roster; null: it takes no part.</summary>
+    /// <summary>This node's access to the roster, or null if it does not use one.</summary>
     internal Roster.NodeRoster? Roster { get; init; }
 
-    /// <summary>Null: the node is a member of the cluster.</summary>
+    /// <summary>The uplink of a disk-only node, or null if the node is a cluster member.</summary>
     internal Uplinks.Uplink? Uplink { get; init; }
 }

@@ -11,28 +11,28 @@ namespace Eos;
 /// <param name="Gateway">The gateway actor, or null if the node does not have the mgm role.</param>
 public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRef? Gateway)
 {
-    /// <summary>Tells the configuration of the instance.</summary>
+    /// <summary>The actor that publishes the instance configuration.</summary>
     public IActorRef Instance { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Whether this node has the master role; asked on any thread.</summary>
+    /// <summary>Returns whether this node is the master. May be called on any thread.</summary>
     public Func<bool> IsMaster { get; init; } = () => false;
 
-    /// <summary>Nodes whose clocks are not this one's.</summary>
+    /// <summary>The nodes whose clocks differ from this node's.</summary>
     public WrongClocks Clocks { get; init; } = new();
 
-    /// <summary>What `eos health` has said some seconds ago, in one line: `OK`, `UNKNOWN`, or the problems.</summary>
+    /// <summary>Returns the recent health in one line: <c>OK</c>, <c>UNKNOWN</c> or the problems.</summary>
     public Func<string> Health { get; init; } = () => "UNKNOWN";
 
-    /// <summary>Counts the transfers of this node's filesystems; null: nobody does.</summary>
+    /// <summary>Counts the transfers of this node's filesystems. Null if they are not counted.</summary>
     internal TrafficMeter? Traffic { get; init; }
 
-    /// <summary>The store that the disks of this node must belong to; null: they are not checked.</summary>
+    /// <summary>The metadata store that this node's disks must belong to, or null to skip the check.</summary>
     internal MetadataStore? Store { get; init; }
 
-    /// <summary>The link of a disk-only node to its gateways; null: the node is a cluster member.</summary>
+    /// <summary>The uplink of a disk-only node to its gateways, or null for a cluster member.</summary>
     internal IActorRef? Uplink { get; init; }
 
-    /// <summary>The format in which this node stores now.</summary>
+    /// <summary>Returns the storage format that this node currently writes.</summary>
     internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
 }
 

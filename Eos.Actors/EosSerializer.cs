@@ -6,15 +6,13 @@ using Eos.Remoting;
 namespace Eos;
 
 /// <summary>
-/// The serializer of events, snapshots and all messages but <see cref="AdminMessages"/>: looks the type or the
-/// manifest up in <see cref="Manifests"/>.
+/// Serializes events, snapshots and all messages except <see cref="AdminMessages"/>, using the codecs in
+/// <see cref="Manifests"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EosSerializer(ExtendedActorSystem system) : MessageSerializer(system, Manifests.Table)
 {
-    /// <summary>
-    /// Binds every type of the table to its serializer: part of what a node's configuration falls back to.
-    /// </summary>
+    /// <summary>The serialization bindings of all registered types, part of a node's fallback configuration.</summary>
     public static Config Bindings { get; } =
         ConfigurationFactory.ParseString(
             WriteBindings(Manifests.All.Select(m => m.Type).Except(AdminMessages.All).Append(typeof(AsProtobuf)))

@@ -17,12 +17,12 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos;
 
-/// <summary>Puts the actors of one filesystem together.</summary>
+/// <summary>Creates and connects the actors of one filesystem.</summary>
 internal static class FilesystemStart
 {
     private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<ulong, Throttle>> Throttles = [];
 
-    /// <summary>The running filesystems behind each data port.</summary>
+    /// <summary>The running filesystems of each data port.</summary>
     private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<(string, int), Gates>> Ports = [];
 
     public static EosFilesystem Run(
@@ -149,7 +149,7 @@ internal static class FilesystemStart
         disk.Dispose();
     }
 
-    /// <summary>Filesystems of a node that lie on one device share its time.</summary>
+    /// <summary>Returns the disk's throttle, which a node's filesystems on the same device share.</summary>
     private static Throttle ThrottleOf(ActorSystem system, IDisk disk)
     {
         try
@@ -165,8 +165,8 @@ internal static class FilesystemStart
     }
 
     /// <summary>
-    /// A node that is stopped says so first: nobody is sent to its filesystems any more, and whoever was may end before
-    /// directories go elsewhere.
+    /// Adds a shutdown task that stops new redirects to the filesystem, and lets running transfers finish before the
+    /// directories move to other nodes.
     /// </summary>
     private static void LeaveInOrder(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan timeout)
     {
@@ -183,7 +183,7 @@ internal static class FilesystemStart
                 }
                 catch (AskTimeoutException)
                 {
-                    // they break off; clients begin again elsewhere
+                    // The remaining transfers are aborted, and their clients retry elsewhere.
                 }
                 return Akka.Done.Instance;
             });

@@ -12,8 +12,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos;
 
 /// <summary>
-/// The part of the namespace that one node has: the shards of directories, of the numbers of files and of what moves
-/// directories, and where they store.
+/// Starts a node's shard regions for directories, id allocation and directory moves, and selects their stores.
 /// </summary>
 internal static class NodeShards
 {
@@ -66,7 +65,7 @@ internal static class NodeShards
         );
     }
 
-    /// <summary>On a node that has no directories itself: the way to them.</summary>
+    /// <summary>Starts a proxy to the directories, for a node that hosts none.</summary>
     public static IActorRef StartProxy(ActorSystem system, int shards) =>
         ClusterSharding
             .Get(system)
@@ -119,8 +118,8 @@ internal static class NodeShards
     }
 
     /// <summary>
-    /// The application's settings are for its own regions. Nodes with a shared journal keep the locations of shards
-    /// there, as released ones do: a coordinator that did not know them would start a directory twice.
+    /// Returns sharding settings independent of the host application's. With a shared journal, shard locations are
+    /// stored there, as in released versions; a coordinator without them would start a directory twice.
     /// </summary>
     private static ClusterShardingSettings EmbeddedSettingsOf(ActorSystem system)
     {
@@ -141,8 +140,8 @@ internal static class NodeShards
     public static bool KeepsRows(ActorSystem system) => PersistencePlugins.Find(system).Journal == RaftJournal.Id;
 
     /// <summary>
-    /// With the Raft journal, directories are fenced by the leases of their shards, and this node answers for them
-    /// while its session holds.
+    /// Returns a check for whether this node may answer for its directories. With the Raft journal, they are fenced by
+    /// shard leases, so the node's session must be valid.
     /// </summary>
     private static Func<bool> HoldsOf(ActorSystem system, int shards)
     {
@@ -158,8 +157,8 @@ internal static class NodeShards
     }
 
     /// <summary>
-    /// A restored group does not know which ids were used after its checkpoint, or after an earlier restore. Its ids
-    /// go on at the time in microseconds, which grows faster than ids are used. Null: the session has not begun.
+    /// Returns the lowest id to allocate, or null before the session starts. A restored store has lost ids used since
+    /// its checkpoint or an earlier restore, so it resumes at the time in microseconds, which outpaces id use.
     /// </summary>
     private static ulong? LowestId(ActorSystem system, IClock clock)
     {
@@ -172,7 +171,7 @@ internal static class NodeShards
         return isRestored ? (ulong)clock.Now.Nanoseconds / 1000 : 0;
     }
 
-    /// <summary>Where directories are stored: in the group, or in what this node has of its own.</summary>
+    /// <summary>Returns the stores for directories: the metadata store, or this node's own.</summary>
     private static SleepStores StoresOf(ActorSystem system)
     {
         var persistence = Persistence.Instance.Apply(system);

@@ -10,21 +10,18 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos;
 
-/// <summary>
-/// Starts the member of the replicated group that a node with the role <see cref="EosNode.Qdb"/> has.
-/// </summary>
+/// <summary>Starts the Raft group member of a node that has the role <see cref="EosNode.Qdb"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class QdbMember
 {
-    /// <summary>A member that runs.</summary>
-    /// <param name="Folder">Holds its files.</param>
-    /// <param name="Members">All that found the group, "host:port" each.</param>
+    /// <summary>A running member.</summary>
+    /// <param name="Folder">The directory that holds the member's files.</param>
+    /// <param name="Members">The group's initial members, each as "host:port".</param>
     public sealed record Started(IActorRef Member, IStateMachine Machine, string Folder, ImmutableArray<string> Members)
     {
         /// <summary>
-        /// Writes the state again without gaps, and tells, on a thread of the machine, how many bytes the member's
-        /// files
-        /// had and have, and what was wrong. The log gives its own room back when it is trimmed.
+        /// Compacts the state file. The callback runs on a state machine thread and receives the size of the member's
+        /// files before and after, and any error text. The log frees its own space when it is trimmed.
         /// </summary>
         public void Compact(Action<ulong, ulong, string> done)
         {
@@ -39,17 +36,19 @@ public static class QdbMember
     }
 
     /// <summary>
-    /// Opens the member's files and starts it; what asks the group from this node is then answered. Once for an actor
-    /// system.
+    /// Opens the member's files and starts it, so that this node can query the group. Call once per actor system.
     /// </summary>
-    /// <param name="folder">Of all groups of the node; the files lie in one named after the group.</param>
-    /// <param name="card">What it tells the other members of itself.</param>
-    /// <param name="stopped">Told once, on any thread, why the member has stopped itself.</param>
-    /// <param name="inUse">Told each time that the log was in use for `eos.raft.log.lock-wait`: it is waited for until
-    /// the actor system ends. For callers who know that nobody but an earlier run of this node can have it, which still
-    /// writes what it had in memory. Null: that is refused.</param>
-    /// <exception cref="RaftLogRefused">A file is torn, corrupt, foreign, in use or older than it was; the message
-    ///     names file and cure.</exception>
+    /// <param name="folder">The node's directory for all groups; each group has a subdirectory with its name.</param>
+    /// <param name="card">The node info that the member sends to its peers.</param>
+    /// <param name="stopped">Called once, on any thread, with the reason if the member stops itself.</param>
+    /// <param name="inUse">
+    /// Called whenever the log has stayed locked for <c>eos.raft.log.lock-wait</c>; opening is retried until the actor
+    /// system terminates. Pass it only if the lock holder must be an earlier run of this node that is still flushing.
+    /// If null, a locked log is an error.
+    /// </param>
+    /// <exception cref="RaftLogRefused">
+    /// A file is torn, corrupt, foreign, in use or outdated. The message names the file and the remedy.
+    /// </exception>
     public static async Task<Started> StartAsync(
         ActorSystem system,
         string folder,
@@ -115,7 +114,7 @@ public static class QdbMember
         return new Started(member, machine!, place, [.. qdb.Members.DefaultIfEmpty(self).Select(m => m.Value)]);
     }
 
-    /// <summary>For a member that can't start: its name, its folder, and where it may find the group.</summary>
+    /// <summary>Returns the id, directory and known peers of a member that cannot start.</summary>
     internal static (MemberId Self, MemberFolder Folder, ImmutableArray<MemberId> Members) ReadPeers(
         ActorSystem system,
         string folder
@@ -135,7 +134,7 @@ public static class QdbMember
         }
     }
 
-    /// <summary>Tells the next start which file to verify. Returns the reason to report.</summary>
+    /// <summary>Marks the file that the next start must verify. Returns the reason to report.</summary>
     private static Exception NoteDamage(Exception reason, MemberFolder files, StateCheck state)
     {
         try
@@ -152,7 +151,7 @@ public static class QdbMember
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return reason; // Without the note a restart might not repair it.
+            return reason; // Without the mark, a restart might not repair the damage.
         }
     }
 

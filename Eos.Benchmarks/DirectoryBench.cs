@@ -11,9 +11,9 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// One directory without its stores: memory of an entry, creates (an open and a commit, decided, folded and encoded as
-/// they are for the journal) at several sizes, and what waking does with a manifest. Two replicas, adler32, names of 14
-/// bytes in order.
+/// Measures one directory without storage: memory per entry, the create rate at several sizes, and the time to decode
+/// its manifest on load. A create is an open and a commit, each decided, applied and encoded for the journal. Files
+/// have two replicas, adler32 and ordered 14-byte names.
 /// </summary>
 public sealed class DirectoryBench : IBenchmark
 {
@@ -34,7 +34,7 @@ public sealed class DirectoryBench : IBenchmark
             new Instant(1_700_000_000_000_000_000),
             DirectorySettings.From(new Settings(Settings.Reference, "eos.namespace"))
         );
-        var state = Full(Creates, facts); // warm
+        var state = Full(Creates, facts); // Warms up.
         foreach (var size in new[] { Creates, 100_000, max }.Where(s => s <= max).Distinct())
         {
             if (state.Entries.Count < size)
@@ -79,7 +79,7 @@ public sealed class DirectoryBench : IBenchmark
         );
     }
 
-    /// <summary>A directory that has begun and has so many files.</summary>
+    /// <summary>Creates a directory with the given number of files.</summary>
     internal DirectoryState Full(int size, Facts facts)
     {
         var root = new DirectoryRecord(

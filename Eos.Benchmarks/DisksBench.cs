@@ -6,9 +6,9 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// The part of an open that looks at filesystems, among made-up ones in groups of 25. A report comes before each open,
-/// so none finds what the one before has computed; the first line is its share. Times are the processor's. Where only
-/// 500 of many are used, they stay in the processor's cache as 500 alone do.
+/// Measures how long an open takes to choose among simulated filesystems in groups of 25, in CPU time. A report
+/// precedes each open, which defeats caching; the first output line is the cost of that report. If only 500 of many
+/// filesystems are used, they fit in the CPU cache as 500 alone would.
 /// </summary>
 public sealed class DisksBench : IBenchmark
 {

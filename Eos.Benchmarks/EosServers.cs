@@ -1,6 +1,6 @@
 namespace Eos.Benchmarks;
 
-/// <summary>Three nodes of ours on this machine, with nothing but the replicated group.</summary>
+/// <summary>Three local Eos nodes that run only the metadata store.</summary>
 internal sealed class EosServers : IAsyncDisposable
 {
     private const int Count = 3;
@@ -9,7 +9,7 @@ internal sealed class EosServers : IAsyncDisposable
     private HostNodes? _nodes;
     private int _leader;
 
-    /// <param name="program">The Eos.Host.dll of another build; null: ours.</param>
+    /// <param name="program">The Eos.Host.dll of another build, or null for this build.</param>
     public static async Task<EosServers> StartAsync(string folder, string? program = null)
     {
         if (!ServerProcess.Exists("redis-benchmark"))
@@ -34,7 +34,7 @@ internal sealed class EosServers : IAsyncDisposable
         }
     }
 
-    /// <summary>A run that meets a change of leader ends with the first error; it is done again.</summary>
+    /// <summary>Runs redis-benchmark against the leader. A leader change aborts the run, so it is retried.</summary>
     public async Task<LoadResult> LoadAsync(IReadOnlyList<string> arguments, int requests)
     {
         for (var tries = 1; ; tries++)

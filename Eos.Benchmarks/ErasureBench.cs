@@ -6,14 +6,14 @@ using Eos.Layouts;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// The erasure code on one thread, beside ISA-L in turn. Lost are the first data stripes; read are those that follow,
-/// as many as there are data.
+/// Measures the erasure code on one thread, alternating with ISA-L. A rebuild restores the first data stripes from the
+/// K stripes that follow them.
 /// </summary>
 public sealed class ErasureBench : IBenchmark
 {
     private const int Alignment = 64;
 
-    /// <summary>Data of one measurement: 0.05 s or more.</summary>
+    /// <summary>The number of data bytes per measurement, enough for at least 0.05 s.</summary>
     private const long MeasuredBytes = 1L << 30;
 
     private static readonly (int Data, int Parity)[] Codes = [(4, 2), (8, 3), (10, 2), (12, 4)];
@@ -63,7 +63,7 @@ public sealed class ErasureBench : IBenchmark
         return Measure(() => code.Rebuild(stripes, present, missing), presentThenMissing, data, lost);
     }
 
-    /// <param name="stripes">For ISA-L: those that are read, then those that are written.</param>
+    /// <param name="stripes">The stripes for ISA-L: the inputs, followed by the outputs.</param>
     private static string Measure(Action run, Memory<byte>[] stripes, int inputs, int outputs)
     {
         using var rival = IsaL.IsInstalled ? new IsaL(stripes, inputs, outputs) : null;
@@ -89,10 +89,10 @@ public sealed class ErasureBench : IBenchmark
         return count * bytes / clock.Elapsed.TotalSeconds / 1e9;
     }
 
-    /// <summary>Without the first round, which warms up.</summary>
+    /// <summary>Returns the median, excluding the first round, which is a warm-up.</summary>
     private static double MedianOf(List<double> rates) => rates.Skip(1).Order().ElementAt(Report.Rounds / 2);
 
-    /// <summary>Random bytes that do not move, at addresses that suit every vector.</summary>
+    /// <summary>Creates pinned stripes of random bytes, aligned for every vector size.</summary>
     private static Memory<byte>[] CreateStripes(int count, int size)
     {
         var random = new Random(count);

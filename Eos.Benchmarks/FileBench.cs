@@ -10,8 +10,8 @@ using Eos.Kernel;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// One large file into and out of the data port over loopback, against `cp` and `cksum` on the same disk; median of
-/// five. Argument: size in MiB (1024).
+/// Measures the upload and download of one large file through the data port over loopback, compared with <c>cp</c> and
+/// <c>cksum</c> on the same disk. Reports the median of five. The argument is the size in MiB (default 1024).
 /// </summary>
 public sealed class FileBench : IBenchmark
 {
@@ -207,7 +207,7 @@ public sealed class FileBench : IBenchmark
         return process.WorkingSet64;
     }
 
-    /// <summary>A filesystem without a directory: every transfer may begin, every upload is kept.</summary>
+    /// <summary>A filesystem stub without a directory that admits every transfer and keeps every upload.</summary>
     private sealed class OpenGate(IDisk disk) : IFilesystemGate
     {
         public FsId Id => new(1);

@@ -6,9 +6,8 @@ using Eos.Gateway;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// What a find over very many directories does to those who only want to know of one file: how long a stat takes
-/// without it and with it, at a load that the machine bears easily and at all that it can do. Each directory has a file
-/// and sleeps, because the nodes were started again; directories that the find wakes are counted.
+/// Measures how a find over many directories affects stat latency, at a light load and at full load. Each directory has
+/// one file and is not loaded, because the nodes were restarted. Also counts the directories that the find loads.
 /// </summary>
 public sealed class FindBench : IBenchmark
 {
@@ -84,7 +83,7 @@ public sealed class FindBench : IBenchmark
             )
         );
 
-        // they tell their parents what they have; then there is nothing for which they would be woken
+        // Wait until the directories have reported their totals, so that nothing else loads them later.
         await QuietAsync(clients[0], (ulong)(files > 0 ? count : 0));
     }
 
@@ -127,7 +126,7 @@ public sealed class FindBench : IBenchmark
             throw new InvalidOperationException("the find has not found everything");
     }
 
-    /// <summary>Without a find and beside one in turn, so that what else the machine does harms both alike.</summary>
+    /// <summary>Alternates rounds without and with a find, so that other load affects both equally.</summary>
     private static async Task CompareAsync(string load, List<EosClient> clients, TimeSpan time, TimeSpan? every)
     {
         var alone = new List<Latencies>();
@@ -168,15 +167,15 @@ public sealed class FindBench : IBenchmark
         }
         catch (OperationCanceledException) when (enough.IsCancellationRequested)
         {
-            // that was all
+            // The measurement is over.
         }
     }
 
     private static Task<GatewayProtocol.TreeDone> FindAsync(List<EosClient> clients, CancellationToken enough) =>
         clients[0].FindAsync(Root, GatewayProtocol.FindQuery.Everything, _ => ValueTask.CompletedTask, enough);
 
-    /// <summary>Stats of files in directories that are awake.</summary>
-    /// <param name="every">Each of the clients asks once in this time; null: again at once.</param>
+    /// <summary>Measures the latency of stat on files in loaded directories.</summary>
+    /// <param name="every">The interval between a client's requests, or null for no pause.</param>
     private static async Task<Latencies> LoadAsync(List<EosClient> clients, TimeSpan time, TimeSpan? every)
     {
         var clock = Stopwatch.StartNew();
@@ -205,7 +204,7 @@ public sealed class FindBench : IBenchmark
         return new Latencies(all[all.Count / 2], all[(int)(all.Count * 0.99)], all.Count / clock.Elapsed.TotalSeconds);
     }
 
-    /// <summary>Directories that are awake on all nodes, as `ns stat` says.</summary>
+    /// <summary>Returns the number of loaded directories on all nodes, as reported by <c>ns stat</c>.</summary>
     private static async Task<int> AwakeAsync(List<EosClient> clients)
     {
         var all = await Task.WhenAll(clients.Select(d => d.StatisticsAsync()));
@@ -218,7 +217,7 @@ public sealed class FindBench : IBenchmark
             async () => ((GatewayProtocol.DirectoryInformation)await endpoint.InfoAsync(Root)).Tree.Files >= files,
             "the totals"
         );
-        await Task.Delay(TimeSpan.FromSeconds(5)); // longer than settle-after
+        await Task.Delay(TimeSpan.FromSeconds(5)); // Longer than settle-after.
     }
 
     private static string HotFile(int i) => $"{HotRoot}/d{i % Hot}/f{i / Hot % FilesInHot}";

@@ -6,18 +6,18 @@ using Eos.Gateway;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// How fast three nodes make the copies of a dead disk again, against `cp` with sync of the same bytes, and for
-/// stripes against MinIO.
+/// Measures how fast three nodes restore the copies of a failed disk, compared with <c>cp</c> and sync of the same data
+/// and, for stripes, with MinIO.
 /// </summary>
 public sealed class HealBench : IBenchmark
 {
     private const int LargeFile = 64 << 20,
         SmallFile = 64 << 10;
 
-    /// <summary>So long after the uploads, the disks count as free of users.</summary>
+    /// <summary>The time after the uploads at which the disks are considered idle.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(3);
 
-    /// <summary>Each poll is a command that takes CPU time from the repair.</summary>
+    /// <summary>The interval between status polls, each of which takes CPU time from the repair.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     public string Name => "heal";
@@ -109,7 +109,7 @@ public sealed class HealBench : IBenchmark
     }
 
     /// <summary>
-    /// Each file has a copy on each disk that is lost, because only some of the disks take files meanwhile.
+    /// Measures one repair. Only some disks accept the uploads, so every file has a copy on each failed disk.
     /// </summary>
     private static async Task<Result> MeasureAsync(
         HostNodes nodes,
@@ -137,7 +137,7 @@ public sealed class HealBench : IBenchmark
 
         await Task.Delay(Rest);
         if (hasUser)
-            await UserP99Async(client, Task.Delay(Rest)); // warms the nodes up
+            await UserP99Async(client, Task.Delay(Rest)); // Warms up the nodes.
         var calm = hasUser ? await UserP99Async(client, Task.Delay(TimeSpan.FromSeconds(10))) : 0;
         var before = await DoneAsync(client);
         await ConfigureAsync(client, lost, "off");
@@ -172,7 +172,7 @@ public sealed class HealBench : IBenchmark
     }
 
     /// <summary>
-    /// Milliseconds that it takes to store a small file and read it, again and again until a task ends.
+    /// Uploads and downloads a small file repeatedly until a task ends, and returns the p99 in milliseconds.
     /// </summary>
     private static async Task<double> UserP99Async(EosClient client, Task until)
     {
@@ -198,7 +198,7 @@ public sealed class HealBench : IBenchmark
             await client.AdministerAsync("fs", "config", [$"{fs}", $"configstatus={status}"]);
     }
 
-    /// <summary>Bytes that the repair has written.</summary>
+    /// <summary>Returns the number of bytes that the repair service has written.</summary>
     private static async Task<ulong> DoneAsync(EosClient client) =>
         ulong.Parse(
             (await client.AdministerAsync("service", "status", ["repair"]))
@@ -228,7 +228,7 @@ public sealed class HealBench : IBenchmark
 
     private sealed record Load(string Layout, int Count, int Size, bool HasUser = false, int LostDisks = 1);
 
-    /// <param name="Spent">Seconds of processor time, of all nodes.</param>
+    /// <param name="Spent">The CPU time of all nodes, in seconds.</param>
     private sealed record Result(
         ulong Bytes,
         double Seconds,

@@ -3,10 +3,10 @@ using Eos.Gateway;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Nodes of ours on this machine, each a process, that form one instance.</summary>
+/// <summary>Local Eos nodes, each in its own process, that form one instance.</summary>
 internal sealed class HostNodes : IAsyncDisposable
 {
-    /// <summary>The node as users run it, compiled ahead of time; without one, that of this build.</summary>
+    /// <summary>The path of the precompiled node program that users run, or else the one from this build.</summary>
     public static readonly string OwnProgram = Environment.GetEnvironmentVariable("EOS_NODE")
         ?? Path.Combine(AppContext.BaseDirectory, "Eos.Host.dll");
 
@@ -20,13 +20,13 @@ internal sealed class HostNodes : IAsyncDisposable
 
     public string Keytab { get; private set; } = "";
 
-    /// <summary>Where the nodes are reached by clients.</summary>
+    /// <summary>The addresses at which clients reach the nodes.</summary>
     public IEnumerable<string> Places => _remoting.Select(port => $"127.0.0.1:{port}");
 
-    /// <summary>The first one makes the keys by which the nodes of an instance know each other.</summary>
-    /// <param name="settings">Of each node, key=value.</param>
-    /// <param name="program">The Eos.Host.dll of another build; null: ours.</param>
-    /// <param name="ports">The remoting ports, which nodes with existing data must keep; null: free ones.</param>
+    /// <summary>Starts the nodes. The first one creates the keytab that they all share.</summary>
+    /// <param name="settings">Returns the settings of each node, as key=value.</param>
+    /// <param name="program">The Eos.Host.dll of another build, or null for this build.</param>
+    /// <param name="ports">The remoting ports, or null for free ones. Nodes with data must keep theirs.</param>
     public static async Task<HostNodes> StartAsync(
         string folder,
         int count,
@@ -79,7 +79,7 @@ internal sealed class HostNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>A client of root.</summary>
+    /// <summary>Creates a client that acts as root.</summary>
     public EosClient Connect() =>
         new(
             ClusterLink.To(Places, Keytab),
@@ -87,7 +87,7 @@ internal sealed class HostNodes : IAsyncDisposable
             TimeSpan.FromMinutes(2)
         );
 
-    /// <summary>All at once, as after a loss of power: nothing is awake then that nobody asked for.</summary>
+    /// <summary>Restarts all nodes at once, as after a power failure, so that no directory stays loaded.</summary>
     public async Task RestartAsync(Func<Task>? between = null)
     {
         await DisposeAsync();

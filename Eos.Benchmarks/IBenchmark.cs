@@ -1,26 +1,24 @@
 namespace Eos.Benchmarks;
 
-/// <summary>One load driver: found by its name on the command line.</summary>
+/// <summary>A benchmark, selected by its name on the command line.</summary>
 public interface IBenchmark
 {
     string Name { get; }
 
-    /// <summary>What it measures, in a line.</summary>
+    /// <summary>A one-line description of what the benchmark measures.</summary>
     string Purpose { get; }
 
     Task Run(string[] args);
 }
 
-/// <summary>Medians of several runs, printed as plain lines that docs/reference/benchmarks.md quotes.</summary>
+/// <summary>Prints the medians of several runs as plain lines, which docs/reference/benchmarks.md quotes.</summary>
 public static class Report
 {
     public const int Rounds = 5;
 
     public static double MedianOf(IEnumerable<double> rounds) => rounds.Order().ElementAt(Rounds / 2);
 
-    /// <summary>
-    /// Runs once to warm up and then <see cref="Rounds"/> times; prints the median, the least and the most.
-    /// </summary>
+    /// <summary>Runs once to warm up and then <see cref="Rounds"/> times, and prints the median, min and max.</summary>
     public static async Task<double> Median(string line, string unit, Func<Task<double>> run)
     {
         await run().ConfigureAwait(false);

@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Measures the cost of nodes that serve no client, as medians of five windows. It needs Linux.</summary>
+/// <summary>Measures the resource use of idle nodes, as the median of five time windows. Requires Linux.</summary>
 public sealed class IdleBench : IBenchmark
 {
-    /// <summary>A new node recompiles its code and returns unused memory during this time.</summary>
+    /// <summary>The time a new node needs to recompile its code and release unused memory.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(40);
 
     private static readonly int[] NodeCounts = [1, 3];
@@ -63,7 +63,7 @@ public sealed class IdleBench : IBenchmark
         return await SampleAsync(nodes.All, window);
     }
 
-    /// <summary>Returns no windows if MinIO is not installed.</summary>
+    /// <summary>Returns an empty array if MinIO is not installed.</summary>
     private static async Task<Usage[]> MeasureMinioAsync(string folder, TimeSpan window)
     {
         if (MinioNodes.Start(folder, 1, 1) is not { } nodes)

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Intel's library for erasure codes. Its time does not depend on the coefficients, so that rows of its own matrix
-/// stand for encoding and for rebuilding.
+/// Wraps ISA-L, Intel's erasure coding library. Its speed does not depend on the coefficients, so rows of its own
+/// matrix are used to measure both encoding and rebuilding.
 /// </summary>
 internal sealed unsafe partial class IsaL : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed unsafe partial class IsaL : IDisposable
     private readonly byte* _tables;
     private readonly byte** _addresses;
 
-    /// <param name="stripes">Pinned: the inputs, then the outputs.</param>
+    /// <param name="stripes">Pinned buffers: the inputs, followed by the outputs.</param>
     public IsaL(Memory<byte>[] stripes, int inputs, int outputs)
     {
         _length = stripes[0].Length;

@@ -10,9 +10,8 @@ using Eos.Raft;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Events stored by 1 000 persistent actors over the Raft journal, on one node and on three in this process, each with
-/// files and disk syncs of its own. Each actor stores one event after the other, or has ten on their way. Median of
-/// five.
+/// Measures the event rate of 1000 persistent actors on the Raft journal, with one and three nodes in this process,
+/// each with its own files and disk syncs. Each actor has one or ten events in flight. Reports the median of five.
 /// </summary>
 public sealed class JournalBench : IBenchmark
 {
@@ -23,7 +22,7 @@ public sealed class JournalBench : IBenchmark
 
     public string Purpose => "events stored by 1,000 persistent actors over the Raft journal, on one node and on three";
 
-    /// <param name="args">Seconds for each of the measurements; default 5. Numbers of nodes; default 1 and 3.</param>
+    /// <param name="args">The seconds per measurement (default 5), then the node counts (default 1 and 3).</param>
     public async Task Run(string[] args)
     {
         var seconds = args.Length > 0 ? double.Parse(args[0], CultureInfo.InvariantCulture) : 5;
@@ -143,7 +142,7 @@ public sealed class JournalBench : IBenchmark
         public void Add() => Interlocked.Increment(ref _events);
     }
 
-    /// <summary>Keeps that many events on their way.</summary>
+    /// <summary>A persistent actor that keeps <c>window</c> events in flight.</summary>
     private sealed class Writer(
         string id,
         int window,

@@ -9,8 +9,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// What one member's machine does in a second on its one thread, from the bytes of the log to the rows in memory: no
-/// disk, no network, no group.
+/// Measures the single-threaded throughput of one member's state machine, from log entry bytes to rows in memory,
+/// without disk, network or replication.
 /// </summary>
 public sealed class JournalMachineBench : IBenchmark
 {
@@ -112,7 +112,7 @@ public sealed class JournalMachineBench : IBenchmark
         return CpuSeconds() - started;
     }
 
-    /// <summary>What this thread has had of a processor: other programs on the machine do not count.</summary>
+    /// <summary>Returns the CPU time of the current thread, which excludes other programs on the machine.</summary>
     private static double CpuSeconds()
     {
         var fields = File.ReadAllText("/proc/thread-self/schedstat").Split(' ');

@@ -13,8 +13,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// A node with disks only, without the disks: an actor system with its own port, connections and the real uplink,
-/// whose reports are made up. Its filesystems are in the space `made-up`.
+/// Simulates a disk-only node without disks: an actor system with its own port, connections and the real uplink, which
+/// sends synthetic reports. Its filesystems are in the space <c>made-up</c>.
 /// </summary>
 internal sealed class MadeUpNode : IAsyncDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class MadeUpNode : IAsyncDisposable
     private readonly ulong[] _written;
     private ulong _sequence;
 
-    /// <param name="number">From 1; it numbers the filesystems.</param>
+    /// <param name="number">The node number, starting at 1, from which the fsids are derived.</param>
     public MadeUpNode(Config config, int number, int disks, GatewayList gateways)
     {
         _number = number;
@@ -48,13 +48,13 @@ internal sealed class MadeUpNode : IAsyncDisposable
 
     public NodeInfo Info { get; }
 
-    /// <summary>Ends when a gateway has answered.</summary>
+    /// <summary>A task that completes when a gateway has responded.</summary>
     public Task Ready => _uplink.Ready;
 
-    /// <summary>How many of its disks have more bytes in each report.</summary>
+    /// <summary>The number of disks whose usage grows with each report.</summary>
     public int Busy { get; set; }
 
-    /// <summary>For many systems in one process: they share the threads, and their timers are coarse.</summary>
+    /// <summary>Configures shared threads and coarse timers, for many actor systems in one process.</summary>
     public static Config Configuration(string keytab) =>
         ConfigurationFactory
             .ParseString(
@@ -73,7 +73,7 @@ internal sealed class MadeUpNode : IAsyncDisposable
             .WithFallback(Settings.Embedded("client.conf"))
             .WithFallback(Remoting.MessageSerializer.Bind(UplinkWire.Manifests));
 
-    /// <summary>An actor system whose <see cref="KvGroup"/> asks these members.</summary>
+    /// <summary>Creates an actor system whose <see cref="KvGroup"/> connects to the given members.</summary>
     public static ActorSystem ToGroup(string keytab, IEnumerable<string> members)
     {
         var config = Configuration(keytab).WithFallback(EosSerializer.Bindings).WithFallback(Settings.Reference);

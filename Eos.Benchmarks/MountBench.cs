@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Programs on a mount of one node, beside the local disk, bindfs and SeaweedFS. Medians of seconds.</summary>
+/// <summary>Times common programs on a mount of one node, compared with the local disk, bindfs and SeaweedFS.</summary>
 public sealed class MountBench : IBenchmark
 {
     private const int FilesInDirectory = 100;
@@ -60,7 +60,7 @@ public sealed class MountBench : IBenchmark
         }
     }
 
-    /// <summary>One round, with the clone that the near mount has made: only the first is cold.</summary>
+    /// <summary>Measures the slow mounts on the existing clone, in one round, since only the first is cold.</summary>
     private static async Task CompareFarAsync(List<MountedFolder> all)
     {
         const string status = "git -C clone status --short > /dev/null";
@@ -86,7 +86,7 @@ public sealed class MountBench : IBenchmark
             await ServerProcess.RunAsync("git", "-C", AppContext.BaseDirectory, "rev-parse", "--show-toplevel")
         ).Trim();
         const string status = "git -C clone status --short > /dev/null";
-        const string pause = "sleep 1.1"; // longer than the kernel keeps names
+        const string pause = "sleep 1.1"; // Longer than the kernel caches names.
         (string Name, string Before, string Line)[] lines =
         [
             ($"{mebibytes} MiB in, with fsync", "", "dd if=$L/large of=large bs=1M conv=fsync status=none"),

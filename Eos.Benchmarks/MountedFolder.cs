@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A folder that a file system shows in, with the processes behind it.</summary>
+/// <summary>A mount point of a file system under test, with the processes that serve it.</summary>
 internal sealed class MountedFolder(string name, string folder) : IAsyncDisposable
 {
     private readonly Stack<IAsyncDisposable> _processes = new();
@@ -12,14 +12,14 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public string Point { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "mount")).FullName;
 
-    /// <summary>Shows the same over a link of 20 ms, if the file system has a network.</summary>
+    /// <summary>A second mount point over a 20 ms link, used only for network file systems.</summary>
     public string FarPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "far")).FullName;
 
     public bool HasFarPoint => IsMounted(FarPoint);
 
     private string Data => Directory.CreateDirectory(Path.Combine(folder, name, "data")).FullName;
 
-    /// <summary>One node with one disk, by its Unix socket.</summary>
+    /// <summary>Starts one node with one disk and mounts it through its Unix socket.</summary>
     public async Task MountEosAsync()
     {
         var node = Environment.GetEnvironmentVariable("EOS_NODE")
@@ -41,7 +41,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         _processes.Push(new SlowLink(near, far, (PortInRedirect(dataPort), PortInRedirect(SlowPortOf(dataPort)))));
         await MountAsync(FarPoint, program, ["mount", FarPoint, "--socket", farSocket, .. options]);
 
-        // the field of the port, and the tag of the next one
+        // Returns the encoded port field of a redirect, followed by the tag of the next field.
         static byte[] PortInRedirect(int port)
         {
             var fields = new Wire.FieldWriter();
@@ -52,7 +52,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public Task MountBindfsAsync() => MountAsync(Point, "bindfs", "-f", "--no-allow-other", Data, Point);
 
-    /// <summary>Master, volume server and filer in one process, as they come: they sync nothing.</summary>
+    /// <summary>Mounts SeaweedFS (master, volume and filer in one process), which by default never syncs.</summary>
     public async Task MountSeaweedAsync()
     {
         var ports = ServerProcess.FreePorts(6);
@@ -79,8 +79,8 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
             );
     }
 
-    /// <summary>Runs a line of bash there, with `$L` for the local folder of the benchmark.</summary>
-    /// <returns>Its seconds.</returns>
+    /// <summary>Runs a bash command in the mount point, with <c>$L</c> set to the benchmark's local folder.</summary>
+    /// <returns>The elapsed time in seconds.</returns>
     public async Task<double> RunAsync(string line, bool isFar = false)
     {
         var start = new ProcessStartInfo(

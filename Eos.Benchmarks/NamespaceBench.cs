@@ -7,9 +7,9 @@ using Eos.Kernel;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// What a user does to names, on three durable nodes with all roles, each a process: files are created, looked at,
-/// listed, renamed and removed in 1, 10 and 1 000 directories. Clients wait for each answer before they ask again.
-/// Median of three rounds, after one of everything that is not shown: what is measured is a server, not its compiler.
+/// Measures create, stat, list, rename and delete in 1, 10 and 1000 directories, on three durable node processes with
+/// all roles. Each client waits for a response before sending its next request. Reports the median of three rounds,
+/// after a warm-up pass that keeps JIT compilation out of the results.
 /// </summary>
 public sealed class NamespaceBench : IBenchmark
 {
@@ -135,7 +135,7 @@ public sealed class NamespaceBench : IBenchmark
         }
     }
 
-    /// <summary>How many were answered in the time.</summary>
+    /// <summary>Runs the clients for the given time and returns the number of completed requests.</summary>
     private static async Task<long> LoadAsync(
         List<EosClient> gateways,
         int clients,
@@ -160,7 +160,7 @@ public sealed class NamespaceBench : IBenchmark
                     }
                     catch (NothingLeftException)
                     {
-                        // this client has done all that there was
+                        // This client has processed all its files.
                     }
                 })
         );

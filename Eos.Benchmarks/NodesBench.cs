@@ -9,15 +9,15 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Two real gateways, and nodes with disks only that are made up in this process. Each of those is linked to both
-/// gateways, so each gateway has all heartbeats. Counted is the gateways' processor time; the master spends more.
+/// Measures the CPU time of two real gateways that serve disk-only nodes simulated in this process. Every node is
+/// linked to both gateways, so each gateway receives all heartbeats. The master uses more CPU.
 /// </summary>
 public sealed class NodesBench : IBenchmark
 {
-    /// <summary>One report of each filesystem.</summary>
+    /// <summary>The length of a round, in which each filesystem reports once.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
 
-    /// <summary>The made-up nodes take the gateways' cores, so timeouts are long. All intervals are as usual.</summary>
+    /// <summary>Default intervals with long timeouts, since simulated nodes take CPU from the gateways.</summary>
     private static readonly string[] Settings =
     [
         "eos.resp.port=0",
@@ -91,8 +91,8 @@ public sealed class NodesBench : IBenchmark
             : throw new EosException(Errno.Invalid, $"'{args[index]}': a number from 1 to {max} is wanted");
     }
 
-    /// <summary>Prints the medians after one round to warm up.</summary>
-    /// <returns>Milliseconds a second of each gateway, the busier one first.</returns>
+    /// <summary>Prints the medians after one warm-up round.</summary>
+    /// <returns>The CPU milliseconds per second of each gateway, the busier one first.</returns>
     private static async Task<double[]> MeasureAsync(string what, HostNodes gateways, double[]? without = null)
     {
         List<double[]> rounds = [];
@@ -114,7 +114,7 @@ public sealed class NodesBench : IBenchmark
             rounds.Skip(1).Select(round => round[gateway]).Order().ElementAt(Report.Rounds / 2);
     }
 
-    /// <summary>Gateways read the roster each second, so the nodes are in it as real ones are.</summary>
+    /// <summary>Adds the nodes to the roster like real ones, since gateways read the roster every second.</summary>
     private static async Task WriteNodeInfosAsync(HostNodes gateways, List<MadeUpNode> nodes)
     {
         using var system = MadeUpNode.ToGroup(gateways.Keytab, gateways.Places);

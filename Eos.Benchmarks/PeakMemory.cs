@@ -1,8 +1,7 @@
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// The most that the objects of this process take from now on, looked at fifty times a second; what is garbage and not
-/// yet collected counts.
+/// Tracks the peak managed heap size of this process, including uncollected garbage, by sampling it every 20 ms.
 /// </summary>
 internal sealed class PeakMemory : IDisposable
 {
@@ -12,7 +11,7 @@ internal sealed class PeakMemory : IDisposable
 
     public PeakMemory() => _timer = new Timer(_ => Look(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(20));
 
-    /// <summary>Bytes more than at the beginning.</summary>
+    /// <summary>The peak heap size minus the initial heap size, in bytes.</summary>
     public long Grown
     {
         get

@@ -10,8 +10,8 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// The Raft members alone: rules, logs on disk with fsync, remoting on loopback; the state only counts. One process
-/// holds all members.
+/// Measures Raft members in one process, with synced logs on disk and remoting over loopback. The state machine does no
+/// real work.
 /// </summary>
 public sealed class RaftBench : IBenchmark
 {
@@ -106,7 +106,7 @@ public sealed class RaftBench : IBenchmark
             return round.Done;
         }
 
-        /// <summary>Microseconds of processor time for each operation since the last call.</summary>
+        /// <summary>Returns the CPU time per operation since the last call, in microseconds.</summary>
         public double Cost()
         {
             var now = (_operations, Process.GetCurrentProcess().TotalProcessorTime);
@@ -165,7 +165,7 @@ public sealed class RaftBench : IBenchmark
         }
     }
 
-    /// <summary>So many operations that were sent together.</summary>
+    /// <summary>Tracks the completion of a batch of operations that were sent together.</summary>
     private sealed class Round(int count) : ISubmission, IReading
     {
         private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -190,9 +190,7 @@ public sealed class RaftBench : IBenchmark
         }
     }
 
-    /// <summary>
-    /// A state that counts. It answers in the member's own turn, so that what is measured is the member.
-    /// </summary>
+    /// <summary>A state machine that replies synchronously, so that only the Raft member is measured.</summary>
     private sealed class Counter(IStateMachineOwner owner) : IStateMachine
     {
         public RaftProtocol.SnapshotInfo Opened { get; } =

@@ -4,9 +4,9 @@ using Eos.Kernel;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Three nodes of ours over the Redis protocol, and in the same run Redis with an fsync for each write and three nodes
-/// of etcd: redis-benchmark with 100-byte values, and for etcd a loader of its own protocol. Every system acknowledges
-/// what is on stable storage; ours and etcd on a majority.
+/// Compares three Eos nodes over the Redis protocol with Redis (one fsync per write) and three etcd nodes, using
+/// 100-byte values. The load comes from redis-benchmark, or from a gRPC client for etcd. All systems acknowledge only
+/// durable writes; Eos and etcd wait for a majority.
 /// </summary>
 public sealed class RedisBench : IBenchmark
 {
@@ -73,10 +73,10 @@ public sealed class RedisBench : IBenchmark
                 : [("eos", eos), ("other", other)];
             for (var round = 0; round <= rounds; round++)
             {
-                builds.Reverse(); // the second shares the machine with what the first still writes
+                builds.Reverse(); // Alternate: the second build competes with the first one's pending writes.
                 foreach (var c in Cases)
                 {
-                    // the first round warms up: code is compiled, files grow
+                    // Round 0 is a warm-up, in which code is compiled and files grow.
                     foreach (var (name, servers) in builds)
                         await MeasureAsync(name, c.Name, round, found, () =>
                             servers.LoadAsync(RedisArguments(c), c.Requests)
@@ -100,7 +100,7 @@ public sealed class RedisBench : IBenchmark
         }
     }
 
-    /// <summary>Null: no other checkout is named.</summary>
+    /// <summary>Returns the server program of the checkout named by <c>beside=</c>, or null if none is named.</summary>
     private static string? FindOtherProgram(string[] args)
     {
         if (args.FirstOrDefault(a => a.StartsWith(Beside, StringComparison.Ordinal)) is not { } arg)
@@ -173,7 +173,7 @@ public sealed class RedisBench : IBenchmark
         }
     }
 
-    /// <summary>What the processor time of ours goes to; the member that leads first.</summary>
+    /// <summary>Prints the CPU time of the Eos nodes by component, with the leader first.</summary>
     private static void PrintParts(Dictionary<(string System, string Case), List<LoadResult>> found)
     {
         Console.WriteLine();
@@ -199,11 +199,12 @@ public sealed class RedisBench : IBenchmark
         results.Select(of).Order().ElementAt(results.Count / 2);
 }
 
-/// <summary>One run of a load. Times in milliseconds.</summary>
-/// <param name="Cost">Processor time in microseconds for each command, of each server process: the one that was
-///     asked first.</param>
+/// <summary>The result of one load run. Latencies are in milliseconds.</summary>
+/// <param name="Cost">
+/// The CPU time per command of each server, in microseconds, starting with the server that received the load.
+/// </param>
 internal sealed record LoadResult(double PerSecond, double P50, double P99, IReadOnlyList<double> Cost)
 {
-    /// <summary>The same by parts of a process; none where it is not known.</summary>
+    /// <summary>The CPU time per command of each server, by component. Empty if it was not measured.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> Parts { get; init; } = [];
 }

@@ -5,12 +5,12 @@ using Eos.Kernel;
 
 namespace Eos.Benchmarks;
 
-/// <summary>One Redis server that syncs its log before it answers a write.</summary>
+/// <summary>A Redis server that syncs its log before it acknowledges a write.</summary>
 internal sealed class RedisServer(ServerProcess process, int port) : IAsyncDisposable
 {
     public int Port => port;
 
-    /// <summary>Null, with a word on standard error, where it is not installed.</summary>
+    /// <summary>Starts Redis, or prints a notice and returns null if it is not installed.</summary>
     public static async Task<RedisServer?> StartAsync(string folder)
     {
         if (!ServerProcess.Exists("redis-server"))
@@ -53,9 +53,7 @@ internal sealed class RedisServer(ServerProcess process, int port) : IAsyncDispo
     public ValueTask DisposeAsync() => process.DisposeAsync();
 }
 
-/// <summary>
-/// Three nodes of etcd, asked by gRPC in a closed loop: each client waits for its answer before it asks again.
-/// </summary>
+/// <summary>Three etcd nodes with a closed-loop gRPC load: each client has one outstanding request.</summary>
 internal sealed class EtcdServers : IAsyncDisposable
 {
     private const int Count = 3;
@@ -74,7 +72,7 @@ internal sealed class EtcdServers : IAsyncDisposable
         return new HttpClient(handler);
     }
 
-    /// <summary>Null, with a word on standard error, where it is not installed.</summary>
+    /// <summary>Starts the nodes, or prints a notice and returns null if etcd is not installed.</summary>
     public static async Task<EtcdServers?> StartAsync(string folder)
     {
         if (!ServerProcess.Exists("etcd") || !ServerProcess.Exists("etcdctl"))
@@ -178,7 +176,7 @@ internal sealed class EtcdServers : IAsyncDisposable
         return times;
     }
 
-    /// <summary>A gRPC frame around a message whose fields 1, 2… are these bytes; each is shorter than 128.</summary>
+    /// <summary>Encodes a gRPC frame whose message has the given fields 1, 2, …, each under 128 bytes.</summary>
     private static byte[] Message(params byte[][] fields)
     {
         var body = fields

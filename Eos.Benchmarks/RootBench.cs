@@ -4,14 +4,14 @@ using System.Globalization;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// XRootD's client programs against one node of ours and, where it is installed, against XRootD's own server, with the
-/// same files on the same disk. The two take turns; median of five. Ours stores what it acknowledges.
+/// Compares one Eos node with the XRootD server, if installed, using the XRootD clients and the same files and disk.
+/// The servers alternate; the median of five rounds is shown. Eos acknowledges only durable writes.
 /// </summary>
 public sealed class RootBench : IBenchmark
 {
     private const int Rounds = 5;
 
-    /// <summary>Rounds of small files that are not timed: the compiler of .NET does its work in them.</summary>
+    /// <summary>The number of untimed rounds with small files, which let the JIT compiler do its work.</summary>
     private const int WarmUpRounds = 12;
 
     private const int SmallFiles = 2000;
@@ -84,7 +84,9 @@ public sealed class RootBench : IBenchmark
         }
     }
 
-    /// <summary>Commands of the shell: `$URL` is the folder `$DIR` at `$SERVER`.</summary>
+    /// <summary>
+    /// The shell commands to time. <c>$URL</c> is the URL of the directory <c>$DIR</c> on <c>$SERVER</c>.
+    /// </summary>
     private static readonly (string Name, string Command)[] LargeLines =
     [
         ("upload", "xrdcp -f -s large $URL/large"),
@@ -107,7 +109,7 @@ public sealed class RootBench : IBenchmark
         ($"{Commands} commands of xrdfs", "sed \"s|%|$DIR/$ROUND|\" commands | xrdfs $SERVER > /dev/null"),
     ];
 
-    /// <summary>Ranges of 1 KiB anywhere in the file, by the library that ROOT uses.</summary>
+    /// <summary>A script that reads random 1 KiB ranges of a file with the library that ROOT uses.</summary>
     private const string Vectors = """
         import random, sys
         from XRootD import client
@@ -135,7 +137,7 @@ public sealed class RootBench : IBenchmark
         start.Environment["DIR"] = target.Path;
         start.Environment["URL"] = $"root://127.0.0.1:{target.Port}/{target.Path}";
         start.Environment["ROUND"] = $"{round}";
-        await ServerProcess.RunAsync("sync", "-f", folder); // nobody pays for what the other has left unwritten
+        await ServerProcess.RunAsync("sync", "-f", folder); // Keep the other server's dirty pages out of this run.
         var clock = Stopwatch.StartNew();
         using var process = Process.Start(start)!;
         await process.WaitForExitAsync();
@@ -164,7 +166,7 @@ public sealed class RootBench : IBenchmark
         await File.WriteAllLinesAsync(Path.Combine(folder, "commands"), commands.Append("exit"));
     }
 
-    /// <summary>XRootD's server does not run as root. Null: it is not installed.</summary>
+    /// <summary>Starts the XRootD server, which cannot run as root. Returns null if it is not installed.</summary>
     private static async Task<ServerProcess?> StartRivalAsync(string folder, int port)
     {
         if (!ServerProcess.Exists("xrootd"))

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A server that a benchmark starts, and what it spends.</summary>
+/// <summary>A server process that a benchmark starts, with its memory and CPU usage.</summary>
 internal sealed class ServerProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -23,7 +23,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>User and system time so far.</summary>
+    /// <summary>The user and system CPU time that the process has used so far.</summary>
     public TimeSpan Spent
     {
         get
@@ -33,11 +33,10 @@ internal sealed class ServerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Microseconds of it, by what the threads of ours do.</summary>
+    /// <summary>The CPU time used so far by each component of an Eos node, in microseconds.</summary>
     private IReadOnlyDictionary<string, double> Parts => ThreadTimes.Of(_process.Id, Spent);
 
-    /// <summary>Starts a program; what it prints goes to a file.</summary>
-    /// <exception cref="InvalidOperationException">There is no such program.</exception>
+    /// <summary>Starts a program through the shell and redirects its output to a log file.</summary>
     public static ServerProcess Start(string program, string folder, string log, params string[] arguments)
     {
         Directory.CreateDirectory(folder);
@@ -63,7 +62,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         return ports;
     }
 
-    /// <summary>Asks until the answer is yes.</summary>
+    /// <summary>Polls a condition until it is true, and times out after two minutes.</summary>
     public static async Task UntilAsync(Func<Task<bool>> question, string what)
     {
         var clock = Stopwatch.StartNew();
@@ -76,7 +75,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs redis-benchmark and reads its table.</summary>
+    /// <summary>Runs redis-benchmark and parses its CSV output.</summary>
     public static async Task<LoadResult> RedisBenchmarkAsync(
         int port,
         IReadOnlyList<string> arguments,

@@ -5,7 +5,7 @@ using System.Threading.Channels;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A relay of connections in which all bytes take 10 ms in each direction. Connecting takes no time.</summary>
+/// <summary>A relay that delays all bytes by 10 ms in each direction. Connection setup is not delayed.</summary>
 internal sealed class SlowLink : IAsyncDisposable
 {
     private static readonly TimeSpan OneWay = TimeSpan.FromMilliseconds(10);
@@ -15,7 +15,7 @@ internal sealed class SlowLink : IAsyncDisposable
     private readonly Task _accepting;
     private readonly (byte[] Old, byte[] New)? _swap;
 
-    /// <param name="swap">Bytes that it replaces, so that redirects lead to another relay.</param>
+    /// <param name="swap">A byte sequence and its replacement, used to point redirects at another relay.</param>
     public SlowLink(EndPoint near, EndPoint far, (byte[] Old, byte[] New)? swap = null)
     {
         _swap = swap;

@@ -9,7 +9,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Benchmarks;
 
-/// <summary>The state behind a Raft member alone: no log, no network.</summary>
+/// <summary>Measures the state machine of a Raft member without the log or the network.</summary>
 public sealed class StateBench : IBenchmark
 {
     private const int Hashes = 1000;
@@ -47,7 +47,7 @@ public sealed class StateBench : IBenchmark
     private static string? Option(string[] args, string name) =>
         Array.IndexOf(args, name) is >= 0 and var at && at + 1 < args.Length ? args[at + 1] : null;
 
-    /// <summary>Batches as they come from the log: from bytes.</summary>
+    /// <summary>Measures how fast serialized batches of commands are applied, as if read from the log.</summary>
     private static async Task Measure(string parent, string line, int size, Func<int, Request> command)
     {
         var entries = size == 1 ? 100_000 : 300_000;
@@ -136,10 +136,10 @@ public sealed class StateBench : IBenchmark
 
     private static ReadOnlyMemory<byte> Key(int key) => Ascii($"key:{key:D12}");
 
-    /// <summary>A number below a bound that looks drawn by chance.</summary>
+    /// <summary>Maps an index to a pseudorandom number that is less than <c>below</c>.</summary>
     private static int Scatter(int i, int below) => (int)(i * 2654435761L % below);
 
-    /// <summary>A state in a folder of its own, with the log that it has seen.</summary>
+    /// <summary>A state machine in a temporary directory, with the log position that it has reached.</summary>
     private sealed class Bench : IStateMachineOwner, IDisposable
     {
         private readonly DirectoryInfo _folder;

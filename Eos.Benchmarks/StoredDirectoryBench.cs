@@ -14,10 +14,9 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// One directory on the Raft journal of one node: from waking to the first answer, memory after it and with all entries
-/// in memory, creates (an open and a commit) with 64 on their way, of names that come in order and of names in any
-/// order, and a list of all names while it sleeps, with what the process needs for it. Its entries are put into the
-/// stores as a snapshot puts them. Rates are compared with those of the first size.
+/// Measures one directory on the Raft journal of one node: activation time, memory use, creates (open plus commit, 64
+/// in flight) with ordered and random names, and listings while passivated or active. The entries are preloaded as a
+/// snapshot. Create rates are compared with those for the first directory size.
 /// </summary>
 public sealed class StoredDirectoryBench : IBenchmark
 {
@@ -37,7 +36,7 @@ public sealed class StoredDirectoryBench : IBenchmark
             args.Length > 0
                 ? [.. args.Select(a => int.Parse(a, CultureInfo.InvariantCulture))]
                 : [0, 10_000, 1_000_000];
-        await Measure(10_000); // warm
+        await Measure(10_000); // Warm-up.
         _first.Clear();
         _isWarm = true;
         foreach (var size in sizes)
@@ -272,7 +271,7 @@ public sealed class StoredDirectoryBench : IBenchmark
         return Creates / clock.Elapsed.TotalSeconds;
     }
 
-    /// <summary>Bytes that this process has given to disks, by Linux; 0 elsewhere.</summary>
+    /// <summary>Returns the number of bytes that this process has written to disk, or 0 if not on Linux.</summary>
     private static long Written()
     {
         const string Figures = "/proc/self/io";

@@ -4,14 +4,12 @@ using Eos.Client;
 
 namespace Eos.Benchmarks;
 
-/// <summary>
-/// A large file through the client's streams, beside PutAsync and GetAsync, which take turns with them.
-/// </summary>
+/// <summary>Compares the client's streams with PutAsync and GetAsync on a large file, alternating them.</summary>
 public sealed class StreamBench : IBenchmark
 {
     private const string Remote = "/eos/dev/large";
 
-    /// <summary>That of PutAsync and GetAsync.</summary>
+    /// <summary>The buffer size in bytes, which is the same as that of PutAsync and GetAsync.</summary>
     private const int BufferSize = 1 << 20;
 
     private static readonly string[] AnyPorts =

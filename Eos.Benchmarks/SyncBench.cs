@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>`eos sync` and rclone take turns to copy small files into one node.</summary>
+/// <summary>Compares <c>eos sync</c> with rclone, alternately copying small files to one node.</summary>
 public sealed class SyncBench : IBenchmark
 {
     private const int FilesPerDirectory = 100,
@@ -34,7 +34,7 @@ public sealed class SyncBench : IBenchmark
             var (ours, theirs) = (Median(round => round.Ours), Median(round => round.Theirs));
             Console.WriteLine($"seconds  eos sync {ours:f1}  rclone {theirs:f1}  ratio {theirs / ours:f2}");
 
-            // The first round only warms up.
+            // The first round is a warm-up and is not counted.
             double Median(Func<(double Ours, double Theirs), double> seconds) =>
                 rounds.Skip(1).Select(seconds).Order().ElementAt(Report.Rounds / 2);
         }

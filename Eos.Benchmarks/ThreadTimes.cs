@@ -3,10 +3,9 @@ using System.Globalization;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Processor time of a process by what its threads do, which their names tell. Linux counts it in nanoseconds
-/// (schedstat); elsewhere all of it is the pool's. The pool's is what no thread of a name of its own has used:
-/// protocol, actors and links, the collector, which runs on whatever thread has filled the young generation, and the
-/// compiler. Its threads come and go, so that they can't be added up.
+/// Splits the CPU time of a process into components by thread name, using Linux's schedstat (in nanoseconds). The
+/// remainder, which is everything on other systems, is attributed to the thread pool: protocols, actors, links, garbage
+/// collection and JIT compilation. Pool threads are short-lived, so their times cannot be summed directly.
 /// </summary>
 internal static class ThreadTimes
 {
@@ -20,11 +19,11 @@ internal static class ThreadTimes
         ("state-writer", "state"),
     ];
 
-    /// <summary>The parts, in the order in which they are shown.</summary>
+    /// <summary>The component names, in display order.</summary>
     public static IReadOnlyList<string> Parts { get; } = [Pool, .. Known.Select(k => k.Part)];
 
-    /// <summary>Microseconds so far, by part.</summary>
-    /// <param name="spent">Processor time of the whole process.</param>
+    /// <summary>Returns the CPU time used so far by each component, in microseconds.</summary>
+    /// <param name="spent">The total CPU time of the process.</param>
     public static IReadOnlyDictionary<string, double> Of(int process, TimeSpan spent)
     {
         var times = Parts.ToDictionary(p => p, _ => 0.0);
@@ -44,7 +43,7 @@ internal static class ThreadTimes
             }
             catch (IOException)
             {
-                // the thread has ended
+                // The thread has exited.
             }
         }
         times[Pool] = spent.TotalMicroseconds - times.Values.Sum();

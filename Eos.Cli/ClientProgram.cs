@@ -3,12 +3,10 @@ using Eos.Cli.Shell;
 
 namespace Eos.Cli;
 
-/// <summary>
-/// One run of the client: Ctrl-C and SIGTERM cancel what goes on, which then cleans up behind itself.
-/// </summary>
+/// <summary>Runs the client program. Ctrl-C and SIGTERM cancel the running command, which then cleans up.</summary>
 internal static class ClientProgram
 {
-    /// <param name="hint">What to tell the user when a command connects; null: nothing.</param>
+    /// <param name="hint">Returns a notice to print when a command connects, or null for no notice.</param>
     public static async Task<int> RunAsync(string[] args, Func<GlobalOptions, string?>? hint = null)
     {
         Connection.Prepare();
@@ -31,12 +29,12 @@ internal static class ClientProgram
         };
         Console.CancelKeyPress += (_, e) =>
         {
-            e.Cancel = !stopping.IsCancellationRequested; // whoever asks twice waits for nothing
+            e.Cancel = !stopping.IsCancellationRequested; // A second Ctrl-C exits immediately.
             if (!session.Interrupt())
                 stopping.Cancel();
         };
 
-        // somebody may sit at the prompt and type nothing
+        // Force an exit after SIGTERM, because the shell may be blocked waiting for input.
         using var giveUp = new Timer(_ => Environment.Exit(CommandLine.Terminated));
         using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
         {
@@ -45,9 +43,8 @@ internal static class ClientProgram
             giveUp.Change(TimeSpan.FromSeconds(2), Timeout.InfiniteTimeSpan);
         });
 
-        // the session is not disposed: an orderly end of its actor system would cost more than most commands. One that
-        // was cut
-        // off is: the gateway is told that nobody waits any more
+        // The session is normally not disposed, because shutting down its actor system takes longer than most commands.
+        // An interrupted session is disposed, to notify the gateway that the caller is no longer waiting.
         if (Posix.ArgumentsAreUnicode(args) is { } wrong)
             return Failure.Report(terminal, Form.Human, wrong);
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(args, inShell: false, stopping.Token);
@@ -59,7 +56,7 @@ internal static class ClientProgram
         }
         catch (IOException)
         {
-            // nobody reads our output any more
+            // The reader has closed the output pipe.
         }
         return code;
 

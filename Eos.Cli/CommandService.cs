@@ -4,14 +4,14 @@ using Eos.Client;
 namespace Eos.Cli;
 
 /// <summary>
-/// Runs commands within a node, for programs that send them there. The caller has the rights that its
-/// <see cref="EosClient"/> has; no file of the node's machine is read or written.
+/// Runs commands inside a node on behalf of remote programs. A command has the permissions of the caller's
+/// <see cref="EosClient"/>, and cannot read or write the node's local files.
 /// </summary>
 public static class CommandService
 {
-    /// <summary>Runs one command and gives its exit code, which is an errno.</summary>
-    /// <param name="words">As of a command line, but taken as they are: options first, then `--` and all else.</param>
-    /// <param name="endpoint">host:port by which the caller has reached the node, for URLs in answers.</param>
+    /// <summary>Runs one command and returns its exit code, which is an errno.</summary>
+    /// <param name="words">The arguments, used verbatim: first the options, then <c>--</c> and the rest.</param>
+    /// <param name="endpoint">The host:port at which the caller reached the node, used for URLs in the output.</param>
     public static Task<int> RunAsync(
         EosClient caller,
         IReadOnlyList<string> words,
@@ -23,7 +23,7 @@ public static class CommandService
     {
         var terminal = new Terminal(output, errors, Stream.Null, Stream.Null, false, false) { IsForProgram = true };
         var longTimeoutClient = caller.WithoutTimeout();
-        // not disposed: the connection is the node's
+        // The session is not disposed, because the node owns the connection.
         var session = new Session(terminal, _ => longTimeoutClient, Names.OfThisMachine)
         {
             UsesAccounts = true,

@@ -9,10 +9,10 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>Opens the one connection of a run.</summary>
+/// <summary>Opens the single connection that a CLI invocation uses.</summary>
 internal static class Connection
 {
-    /// <summary>Loads on another core what every connection needs, while the command line is parsed.</summary>
+    /// <summary>Preloads the client settings and message table in the background during argument parsing.</summary>
     public static void Prepare() =>
         ThreadPool.UnsafeQueueUserWorkItem(
             _ =>
@@ -23,8 +23,8 @@ internal static class Connection
             null
         );
 
-    /// <summary>Who has named no instance, on a machine where none listens, would wait for nothing.</summary>
-    /// <exception cref="EosException">ENONET.</exception>
+    /// <summary>Fails fast if no instance was specified and none listens on the default local endpoint.</summary>
+    /// <exception cref="EosException">ENONET if no local instance is running.</exception>
     public static void RequireInstance(GlobalOptions options)
     {
         if (options is not { Sockets.Count: 0, KeyFile: null, Endpoints: [GlobalOptions.DefaultEndpoint] })
@@ -43,7 +43,7 @@ internal static class Connection
         }
     }
 
-    /// <param name="notices">Gets a line whenever a command waits for something that is not its work.</param>
+    /// <param name="notices">Receives a message when a command waits for a gateway or is throttled.</param>
     public static EosClient Open(GlobalOptions options, Action<string> notices)
     {
         try
@@ -72,7 +72,7 @@ internal static class Connection
         return SocketLink.To(options.Sockets, hasOther ? (options.Endpoints, options.KeyFile!) : null, notices);
     }
 
-    /// <summary>The user's certificate with its key, then the others in its file.</summary>
+    /// <summary>Loads the user's certificate and key, followed by the other certificates in the same file.</summary>
     private static X509Certificate2Collection CertificatesOf(GlobalOptions options)
     {
         if (options.CertificateFiles is not var (file, key))

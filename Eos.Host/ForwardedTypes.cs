@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Eos.Host;
 
-// Released programs look for these types in this assembly.
+// Programs built against earlier releases expect these types in this assembly.
 [assembly: TypeForwardedTo(typeof(HostOptions))]
 [assembly: TypeForwardedTo(typeof(Node))]
 [assembly: TypeForwardedTo(typeof(NodeConfig))]

@@ -3,18 +3,18 @@ using System.Runtime.InteropServices;
 namespace Eos.Host;
 
 /// <summary>
-/// Gives memory back while the node is idle. The collector alone keeps what the start and the last burst have used,
-/// and lets heartbeats fill a young generation of the size of the processor's cache.
+/// Returns memory to the OS while the node is idle. Otherwise the GC keeps the memory used at startup and by the last
+/// burst, and heartbeats fill a young generation as large as the CPU cache.
 /// </summary>
 internal sealed class MemoryTrimmer(TimeSpan interval)
 {
-    /// <summary>A node that allocates less is idle: this is some dozens of requests.</summary>
+    /// <summary>The allocation rate below which a node is idle. It equals a few dozen requests per second.</summary>
     private const long IdleBytesPerSecond = 1 << 20;
 
-    /// <summary>In bytes. To compact more would stop the node for too long.</summary>
+    /// <summary>The max heap size to compact, in bytes. A larger heap would pause the node for too long.</summary>
     private const long LargestHeap = 64 << 20;
 
-    /// <summary>glibc keeps what the compiler and SQLite have freed. Null: another library.</summary>
+    /// <summary><c>malloc_trim</c>, which releases memory freed by the JIT and SQLite. Null without glibc.</summary>
     private static readonly MallocTrim? TrimNative = NativeLibrary.TryGetExport(
         NativeLibrary.GetMainProgramHandle(),
         "malloc_trim",
@@ -35,16 +35,16 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
         Whole,
     }
 
-    /// <summary>Runs until it is disposed. Null: the interval is 0.</summary>
+    /// <summary>Starts trimming until the result is disposed. Returns null if the interval is 0.</summary>
     public static IDisposable? Start(TimeSpan interval)
     {
         var trimmer = new MemoryTrimmer(interval);
         return interval == TimeSpan.Zero ? null : new Timer(_ => trimmer.Trim(), null, interval, interval);
     }
 
-    /// <summary>What to collect at the end of an interval.</summary>
-    /// <param name="allocated">Bytes since the start of the process.</param>
-    /// <param name="heap">Bytes now, garbage included.</param>
+    /// <summary>Chooses the garbage collection to run at the end of an interval.</summary>
+    /// <param name="allocated">The bytes allocated since the process started.</param>
+    /// <param name="heap">The current heap size in bytes, including garbage.</param>
     public Collection Decide(long allocated, long heap)
     {
         var isIdle = allocated - _allocated < IdleBytesPerSecond * interval.TotalSeconds;

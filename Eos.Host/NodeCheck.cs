@@ -8,7 +8,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>`--check`: would the node start, and run well? One line for each thing. Leaves nothing behind.</summary>
+/// <summary>Implements <c>--check</c>, which tests a node's setup without changes and prints each result.</summary>
 internal sealed class NodeCheck(HostOptions options, TextWriter output)
 {
     private const long EnoughFiles = 16_384,
@@ -32,7 +32,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
 
     private Errno _first;
 
-    /// <returns>The errno of the first error; warnings are none.</returns>
+    /// <summary>Runs all checks and returns the errno of the first error. Warnings are not errors.</summary>
     public async Task<int> RunAsync()
     {
         foreach (var mistake in SettingsCheck.Mistakes(options))
@@ -153,7 +153,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
             .Where(mount => $"{path}/".StartsWith(mount.TrimEnd('/') + "/", StringComparison.Ordinal))
             .MaxBy(mount => mount.Length);
 
-    /// <summary>Of a folder that is not there yet, the nearest above it.</summary>
+    /// <summary>Checks that a directory, or its nearest existing ancestor, is writable and has free space.</summary>
     private string Writable(string folder)
     {
         var there = folder;
@@ -166,7 +166,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         return $"{folder} can be written and synced, and has {free >> 20} MiB free";
     }
 
-    /// <summary>Against the date in the answer of another node, which has whole seconds.</summary>
+    /// <summary>Compares the clock with the HTTP Date header of other nodes, which has whole seconds only.</summary>
     private async Task CheckClockAsync(Config config)
     {
         var members = options.Members.Union(new Settings(config, "eos.qdb").Texts("members"));

@@ -6,16 +6,14 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>
-/// `Eos.Host restore`: a new group of one member from a checkpoint, while no node runs on the folders.
-/// </summary>
+/// <summary>Creates a single-member metadata group from a checkpoint while the node is stopped.</summary>
 public static class RestoreCommand
 {
     public const string Word = "restore";
 
-    /// <summary>Restores, and says what.</summary>
-    /// <exception cref="ConfigurationException">The command line or a setting is wrong.</exception>
-    /// <exception cref="EosException">It can't be done.</exception>
+    /// <summary>Restores the metadata store and returns a summary for the user.</summary>
+    /// <exception cref="ConfigurationException">An argument or setting is invalid.</exception>
+    /// <exception cref="EosException">The restore failed.</exception>
     public static async Task<string> RunAsync(IReadOnlyList<string> args)
     {
         var at = args.ToList().IndexOf("--from");
@@ -30,9 +28,9 @@ public static class RestoreCommand
         return await RunAsync(from, options, member, replaces: false);
     }
 
-    /// <summary>For a node that has run, under the address that it had. Its member's files are put aside.</summary>
-    /// <exception cref="EosException">It can't be done.</exception>
-    /// <param name="newHost">The name that the node has from now on; null: it keeps its own.</param>
+    /// <summary>Restores an existing node under its previous address, moving its Raft files aside.</summary>
+    /// <param name="newHost">The node's new host name, or null to keep the current one.</param>
+    /// <exception cref="EosException">The restore failed.</exception>
     internal static async Task<string> ReplaceAsync(string from, string data, string cluster, string? newHost)
     {
         var record = NodeRecord.Read(data);
@@ -60,7 +58,7 @@ public static class RestoreCommand
         var place = Path.Combine(folder.Qdb, settings.Qdb.Group);
         var beside = folder.Qdb + StableStorage.NewSuffix;
         if (replaces && Directory.Exists(beside))
-            Directory.Delete(beside, recursive: true); // of a restore that was interrupted
+            Directory.Delete(beside, recursive: true); // Left over from an interrupted restore.
         var order = new GroupRestore.Order(
             from,
             replaces ? Path.Combine(beside, settings.Qdb.Group) : place,
@@ -106,7 +104,7 @@ public static class RestoreCommand
             """;
     }
 
-    /// <summary>A member's folder is taken from its node; a checkpoint belongs to nobody.</summary>
+    /// <summary>Locks the source if it is in another node's data directory. A checkpoint needs no lock.</summary>
     private static DataFolder? TakeOf(string from, string target)
     {
         var data = Path.GetDirectoryName(Path.GetDirectoryName(from));

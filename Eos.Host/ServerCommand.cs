@@ -4,12 +4,12 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>Runs a node until it is told to stop: `eos server`, and `Eos.Host`.</summary>
+/// <summary>Implements <c>eos server</c> and <c>Eos.Host</c>, which run a node until it is stopped.</summary>
 internal static class ServerCommand
 {
-    /// <param name="usage">Follows an error of the command line.</param>
-    /// <param name="starting">Told before the node starts. With it, a new node prints a token for the next.</param>
-    /// <returns>An errno.</returns>
+    /// <param name="usage">The help text to print after a command-line error.</param>
+    /// <param name="starting">Called before the node starts. If set, a new node prints a join token.</param>
+    /// <returns>The exit code, which is an errno.</returns>
     public static Task<int> RunAsync(IReadOnlyList<string> args, string usage, Action<HostOptions>? starting = null) =>
         ReportAsync(() =>
         {
@@ -29,7 +29,7 @@ internal static class ServerCommand
                 : ServeAsync(options with { PrintsToken = options.PrintsToken && starting is not null }, starting);
         });
 
-    /// <summary>Says what a command throws, and gives its errno.</summary>
+    /// <summary>Runs a command. If the command throws, prints the error and returns its errno.</summary>
     public static async Task<int> ReportAsync(Func<Task<int>> command)
     {
         try

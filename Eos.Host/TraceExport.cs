@@ -6,16 +6,16 @@ using OpenTelemetry.Trace;
 
 namespace Eos.Host;
 
-/// <summary>Sends the spans of this process to the endpoint of `eos.traces`.</summary>
+/// <summary>Exports the spans of this process to the endpoint configured in <c>eos.traces</c>.</summary>
 internal static class TraceExport
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Sends spans until it is disposed; null: there is no endpoint.</summary>
+    /// <summary>Exports spans until the result is disposed. Returns null if no endpoint is configured.</summary>
     public static IDisposable? Start(TraceSettings settings, string node) =>
         settings.Endpoint is null ? null : Export(settings.Endpoint, settings.Ratio, node);
 
-    /// <summary>A method of its own, so that other nodes do not load the exporter.</summary>
+    /// <summary>Creates the exporter in a separate method, so that nodes without tracing do not load it.</summary>
     private static TracerProvider Export(Uri endpoint, double ratio, string node) =>
         Sdk.CreateTracerProviderBuilder()
             .AddSource(Traces.Name)

@@ -24,7 +24,7 @@ public static class EosHostingExtensions
     /// <param name="builder">The application's actor system.</param>
     /// <param name="dataFolder">The folder that holds the node's data. It is created if it is missing.</param>
     /// <param name="configure">Chooses the metadata store, disks and ports.</param>
-    /// <exception cref="ConfigurationException">The options are wrong, or the system already has Eos.</exception>
+    /// <exception cref="ConfigurationException">The options are invalid, or the system already has Eos.</exception>
     public static AkkaConfigurationBuilder WithEos(
         this AkkaConfigurationBuilder builder,
         string dataFolder,
@@ -36,7 +36,7 @@ public static class EosHostingExtensions
         configure?.Invoke(options);
         var gate = new Lock();
         EmbeddedNode? node = null;
-        // A startup task runs after the application's actors have taken their names.
+        // Start in a startup task, which runs after the application's actors have claimed their names.
         return Add(builder, new EosSetup(system => NodeOf(system).CreateClient()))
             .AddHocon(EmbeddedSettings.ForApplication(options), HoconAddMode.Append)
             .AddStartup((system, _) => NodeOf(system).StartOnceAsync());
@@ -82,8 +82,8 @@ public static class EosHostingExtensions
     }
 
     /// <summary>
-    /// Registers an <see cref="EosClient"/> of an instance in other processes. It needs no actor system of the
-    /// application, and changes none. Wrong options keep the host from starting.
+    /// Registers an <see cref="EosClient"/> for an instance that runs in other processes. It neither needs nor changes
+    /// an actor system of the application. Invalid options prevent the host from starting.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the endpoints and credentials.</param>

@@ -6,8 +6,8 @@ using Eos.Host;
 namespace Eos.Hosting;
 
 /// <summary>
-/// A complete instance of one node in this process, for an application's tests. It uses a temporary folder and free
-/// ports on the loopback interface, so several can run at once.
+/// A complete single-node instance in the current process, for an application's tests. It uses a temporary folder and
+/// free ports on the loopback interface, so several can run at once.
 /// </summary>
 public sealed class TemporaryInstance : IAsyncDisposable
 {
@@ -28,13 +28,13 @@ public sealed class TemporaryInstance : IAsyncDisposable
     public Uri Endpoint => new($"http://127.0.0.1:{Ports.Mgm}");
 
     /// <summary>
-    /// Gets a token for <see cref="EosClientOptions.Token"/>. It acts as root in `/eos/dev`, for a day.
+    /// Gets a token for <see cref="EosClientOptions.Token"/> with root access to <c>/eos/dev</c> for a day.
     /// </summary>
     public string Token { get; private set; } = "";
 
     internal NodePorts Ports => _node!.Ports;
 
-    /// <summary>Starts an instance, and returns when it serves.</summary>
+    /// <summary>Starts an instance, and returns when it is ready to serve requests.</summary>
     /// <param name="configure">Changes the node's options, for example to open an S3 port.</param>
     public static async Task<TemporaryInstance> StartAsync(Action<EosOptions>? configure = null)
     {

@@ -5,10 +5,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>`stat`, `access`, `readlink`, `statfs`, and changes of mode, owner, length and times.</summary>
+/// <summary>Handles requests that read or change attributes, and <c>access</c> and <c>statfs</c>.</summary>
 internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
 {
-    /// <summary>The bit by which a directory passes on attributes, and the one by which `chmod` ends that.</summary>
+    /// <summary>The mode bit for attribute inheritance, and the <c>chmod</c> bit that turns it off.</summary>
     private const uint Inherits = 0x400,
         NoInheritance = 0x800;
 
@@ -31,7 +31,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         var node = parts.Nodes[request.Node];
         var client = request.Caller;
         var young = node.IsDirectory ? null : parts.Leases.YouthOf(node.Sighting?.Asked, client);
-        // A program that follows a growing file must see its new length within the time of the cache.
+        // A program that follows a growing file must see its new size within the cache lifetime.
         var margin = node.Open is { Readers.Count: > 0 } ? parts.Options.Cache / 2 : TimeSpan.Zero;
         if ((parts.Leases.LifeOf(node, client) ?? young) - margin is { Ticks: > 0 } life)
         {
@@ -46,7 +46,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         catch (EosException gone)
             when (node.IsRemoved || (node.Open is not null && gone.Why is Errno.Stale or Errno.AccessDenied))
         {
-            // programs that have it open get what is known
+            // Programs that have the file open get the cached attributes.
         }
 
         request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache - margin));
@@ -63,7 +63,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
                 : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted))
         );
 
-        // only the instance knows the time of the change
+        // Do not let the kernel cache the result, since only the server has the new ctime.
         request.Answer(new FuseAnswer().Attributes(node.Attributes, TimeSpan.Zero));
     }
 
@@ -83,7 +83,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         return Task.CompletedTask;
     }
 
-    /// <summary>The caller's quota there; without one the disks of all spaces, before replication.</summary>
+    /// <summary>Reports the caller's quota in the directory, or else the raw capacity of all spaces.</summary>
     public async Task StatFilesystemAsync(FuseRequest request)
     {
         var sums = (await parts.Client.SpacesAsync()).Rows.Select(space => space.Sums).ToList();
@@ -103,7 +103,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         request.Answer(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
     }
 
-    /// <summary>Asks the instance, unless a binding lease covers an earlier answer.</summary>
+    /// <summary>Checks permissions with the server, unless a binding lease covers an earlier check.</summary>
     private async Task CheckAsync(Node node, EosClient caller, Rights needs)
     {
         var directory =
@@ -122,7 +122,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             node.Allowed = (known?.Asked ?? asked, needs | (known?.Rights ?? default));
     }
 
-    /// <returns>Null: the directory is gone, or closed to the caller.</returns>
+    /// <summary>Returns the caller's quota, or null if the directory is missing or inaccessible.</summary>
     private static async Task<Room?> AskRoomAsync(Node node, EosClient client)
     {
         var directory = node is { IsDirectory: false, Names: [.., var named] } ? named.Parent : node;
@@ -154,12 +154,12 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             return;
         }
 
-        if ((wanted.Mode & Api.SetIds.Both) > 0) // a later commit would clear them
+        if ((wanted.Mode & Api.SetIds.Both) > 0) // A later commit would clear the set-ID bits.
             await file.CommitAsync();
 
         if (wanted.Modified is { } modified && file.Changes is { } changes)
         {
-            // as `tar` and `cp -p` do it: the commit takes the owner's time along
+            // Set the owner's mtime as part of the commit, which helps `tar` and `cp -p`.
             if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)
             {
                 changes.SetModified(modified);
@@ -167,14 +167,14 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             }
             else
             {
-                await file.CommitAsync(); // a later one would set the time of the last write
+                await file.CommitAsync(); // A later commit would reset the mtime to the last write.
             }
         }
 
         await ChangeAsync(node, request, Defer(file, client, wanted));
     }
 
-    /// <summary>Like an open, `truncate` must not follow a file that was renamed elsewhere.</summary>
+    /// <summary>Checks a <c>truncate</c> by path, which must not follow a rename by another client.</summary>
     private async Task CheckTruncateByNameAsync(OpenFile file, FuseRequest request)
     {
         if (parts.StaleNames.NeedsLookup(file.Node, request.Pid))
@@ -186,8 +186,8 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             throw NodeTable.Gone();
     }
 
-    /// <summary>Leaves a wider mode and the access time to the commit of a new file, as `tar` sets them.</summary>
-    /// <returns>What is still to be sent.</returns>
+    /// <summary>Defers a wider mode and the atime, as <c>tar</c> sets them, to a new file's commit.</summary>
+    /// <returns>The changes that must still be sent.</returns>
     private static Wanted Defer(OpenFile file, EosClient client, Wanted wanted)
     {
         if (file.Changes is not { } changes || file.Node.IsRemoved)
@@ -218,7 +218,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     {
         var client = request.Caller;
 
-        // what counts as a change, and which bits stay, follows from how it is now
+        // The current attributes determine what has changed and which mode bits to preserve.
         var isKnown = !node.IsDirectory && (node.Open?.Changes is not null || IsYoung());
         if (!isKnown && (node.IsDirectory ? wanted.Mode : null, wanted.Uid, wanted.Gid) is not (null, null, null))
             await parts.Finder.LocateAsync(node, client);
@@ -263,7 +263,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             );
     }
 
-    /// <summary>`fuse_setattr_in`; null: it stays.</summary>
+    /// <summary>The fields of <c>fuse_setattr_in</c>. A null field is left unchanged.</summary>
     private sealed record Wanted(
         ulong? Handle,
         long? Size,
@@ -274,7 +274,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         uint? Gid
     )
     {
-        /// <summary>The years 1678 to 2262 fit into nanoseconds.</summary>
+        /// <summary>The limit of a 64-bit nanosecond timestamp, which covers the years 1678 to 2262.</summary>
         private const long MaxSeconds = (long.MaxValue / 1_000_000_000) - 1;
 
         public static Wanted Read(FuseRequest request)

@@ -6,10 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Listing directories. A listing holds about a page of entries, however large its directory is.</summary>
+/// <summary>Handles directory listings. An open listing buffers only about one page of entries.</summary>
 internal sealed class DirectoryRequests(MountParts parts)
 {
-    /// <summary>`fuse_dirent` without its name.</summary>
+    /// <summary>The size of <c>fuse_dirent</c> without the name, in bytes.</summary>
     private const int RowSize = 24;
 
     private readonly Dictionary<ulong, OpenListing> _listings = parts
@@ -28,7 +28,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         var first = await parts.Walker.InAsync([directory], request, () => ReadFirstAsync(directory, client));
         while (!_listings.TryAdd(++_lastId, new OpenListing(client) { Opened = first }))
         {
-            // the last worker has given that number
+            // Skip ids that the previous worker has assigned.
         }
 
         Note(_lastId, client, 0, []);
@@ -42,7 +42,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         return Task.CompletedTask;
     }
 
-    /// <summary>With the attributes of each entry, so that `ls -l` and `find` need no further requests.</summary>
+    /// <summary>Returns entries with attributes, so <c>ls -l</c> and <c>find</c> need no more requests.</summary>
     public async Task ReadAsync(FuseRequest request)
     {
         var directory = parts.Nodes[request.Node];
@@ -77,8 +77,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         request.Answer(answer);
     }
 
-    /// <returns>Null: the caller may open the directory, but lacks the search permission that a listing
-    /// needs.</returns>
+    /// <summary>Reads the first page. Returns null if the caller may open the directory but not search it.</summary>
     private async Task<ListedPage?> ReadFirstAsync(Node directory, EosClient client)
     {
         try
@@ -106,7 +105,7 @@ internal sealed class DirectoryRequests(MountParts parts)
         parts.Journal.Remove(Table.Listings, id);
     }
 
-    /// <summary>Of an entry that may have changed since its page came, the kernel gets only the name.</summary>
+    /// <summary>Writes an entry's attributes, or zeros if they may have changed since the page was fetched.</summary>
     private void Describe(FuseAnswer answer, Node directory, Row row, EosClient client)
     {
         if (row.Asked is not { } asked || LifeOf(directory, row.Entry, asked, client) is not { Ticks: > 0 } life)
@@ -128,10 +127,10 @@ internal sealed class DirectoryRequests(MountParts parts)
                 : parts.Options.Cache - (BootClock.Instance.Now - asked.Sent)
         );
 
-    /// <summary>Makes the rows begin with that entry. They are empty at the end.</summary>
+    /// <summary>Advances the buffered rows to an offset. No rows remain at the end of the directory.</summary>
     private async Task SeekAsync(Node directory, OpenListing listing, ulong offset)
     {
-        // entries before that one may be gone by now, so they can't be counted again
+        // Resume by name, because earlier entries may have been removed and cannot be counted again.
         if (
             listing is { After: null, Inherited: { } last }
             && offset > Math.Max(last.First, 2)
@@ -192,10 +191,10 @@ internal sealed class DirectoryRequests(MountParts parts)
         }
     }
 
-    /// <param name="Asked">Null: it is `.` or `..`.</param>
+    /// <param name="Asked">The request that fetched the entry, or null for <c>.</c> and <c>..</c>.</param>
     private sealed record Row(Entry Entry, Question? Asked);
 
-    /// <summary>A listing in the journal: the names of its last answer, and how many lie before them.</summary>
+    /// <summary>The journal record of a listing: the names in its last response and their starting offset.</summary>
     private sealed record Progress(Login Login, ulong First, ImmutableArray<string> Names)
     {
         public static readonly Shape<Progress> Codec = new(
@@ -218,18 +217,18 @@ internal sealed class DirectoryRequests(MountParts parts)
     {
         public EosClient Client => client;
 
-        /// <summary>How far the last worker has come; null: this one has opened it.</summary>
+        /// <summary>The progress of the previous worker, or null if this worker opened the listing.</summary>
         public Progress? Inherited { get; init; }
 
-        /// <summary>The first page as the open has got it; null: it was used.</summary>
+        /// <summary>The first page as fetched by the open, or null once it has been used.</summary>
         public ListedPage? Opened { get; set; }
 
         public Queue<Row> Rows { get; set; } = [];
 
-        /// <summary>How many entries lie before the rows.</summary>
+        /// <summary>The offset of the first buffered row.</summary>
         public ulong First { get; set; }
 
-        /// <summary>The last name that has come; null: the listing has not begun.</summary>
+        /// <summary>The last name fetched, or null if the listing has not started.</summary>
         public string? After { get; set; }
 
         public bool HasMore { get; set; }

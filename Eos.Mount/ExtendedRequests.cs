@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Extended attributes: `user.*` and `sys.*` of the instance, and `eos.*`, which say what a file is.</summary>
+/// <summary>Handles extended attributes: stored <c>user.*</c> and <c>sys.*</c>, and computed <c>eos.*</c>.</summary>
 internal sealed class ExtendedRequests(MountParts parts)
 {
     private const uint OnlyNew = 1,
@@ -28,12 +28,12 @@ internal sealed class ExtendedRequests(MountParts parts)
             ? await DescribeAsync(request, key)
             : await FindAsync(request, key);
         if (value is null)
-            request.Refuse(Errno.NoData); // the kernel asks for capabilities before writes
+            request.Refuse(Errno.NoData); // The kernel queries file capabilities before writes.
         else
             Answer(request, room, AttributeBytes.Decode(value));
     }
 
-    /// <summary>Programs that copy attributes must not copy rules, locks and the settings of buckets.</summary>
+    /// <summary>Lists attribute names. Rules, locks and bucket settings are hidden to prevent copying.</summary>
     public async Task ListAsync(FuseRequest request)
     {
         var keys = (await ReadAsync(request))
@@ -55,7 +55,7 @@ internal sealed class ExtendedRequests(MountParts parts)
         if (AclAttributes.KeyOf(key) is { } stored)
         {
             var acl = AclAttributes.Decode(bytes.Span);
-            // Programs then use chmod, which is all that they have asked for.
+            // This ACL only sets the mode, and programs fall back to chmod after ENOTSUP.
             if (stored == PosixAcl.AccessKey && !acl.IsExtended && await FindAclAsync(request, stored) is null)
                 throw new EosException(Errno.NotSupported, "the mode says it all");
             (key, value) = (stored, $"{acl}");
@@ -114,7 +114,7 @@ internal sealed class ExtendedRequests(MountParts parts)
 
     private static EosException Missing(string key) => new(Errno.NoData, $"'{key}' is not set");
 
-    /// <param name="room">0: the caller asks how much it needs.</param>
+    /// <param name="room">The size of the caller's buffer, or 0 to query the required size.</param>
     private static void Answer(FuseRequest request, uint room, byte[] value)
     {
         if (room == 0)
@@ -133,7 +133,7 @@ internal sealed class ExtendedRequests(MountParts parts)
             : throw new EosException(Errno.NotSupported, $"'{key}' can't be stored");
     }
 
-    /// <summary>`ls -l` asks for every entry, so those without any attribute cost no request.</summary>
+    /// <summary>Returns an ACL or null. Entries without attributes need no request, which helps <c>ls -l</c>.</summary>
     private async Task<PosixAcl?> FindAclAsync(FuseRequest request, string key)
     {
         var known = parts.Nodes[request.Node].Stored.Attributes;

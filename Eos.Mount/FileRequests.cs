@@ -7,7 +7,7 @@ using static Eos.Api.MountProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>What programs do with descriptors: open, read, write, sync, lock and close.</summary>
+/// <summary>Handles operations on file descriptors: open, read, write, sync, lock and close.</summary>
 internal sealed class FileRequests(MountParts parts, OpenFiles files)
 {
     private const uint IsDirect = 1,
@@ -23,7 +23,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// The kernel ends a `flock` only after `close` has returned, so another mount's may be about to end.
+    /// The backoff at which a non-blocking <c>flock</c> fails. Other mounts unlock only after <c>close</c> returns.
     /// </summary>
     private static readonly TimeSpan ClosingLockPause = TimeSpan.FromMilliseconds(50);
 
@@ -42,8 +42,8 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         await OpenAsync(request, node, flags, new FuseAnswer(), made: null);
     }
 
-    /// <param name="answer">Its beginning.</param>
-    /// <param name="made">The answer by which the caller has just made the file; null: he has not.</param>
+    /// <param name="answer">The partly written response, to which the file handle is appended.</param>
+    /// <param name="made">The server's response if the caller has just created the file, otherwise null.</param>
     public async Task OpenAsync(
         FuseRequest request,
         Node node,
@@ -70,7 +70,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
                 await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
             files.Note(handle);
-            // The kernel does not know where an append ends up, so readers must not get it from the page cache.
+            // The final offset of an append is unknown to the kernel, so bypass the page cache.
             var isDirect = flags.HasFlag(OpenFlags.WriteOnly | OpenFlags.Append);
             isOpen = request.Answer(
                 answer.U64(handle.Id).U32((keepsCache ? KeepsCache : 0) | (isDirect ? IsDirect : 0)).U32(0)
@@ -115,11 +115,11 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
                 return;
         }
 
-        // the kernel knew an old length, and has put the bytes at the wrong place of its cache
+        // The kernel used an outdated file size and cached the data at the wrong offset.
         await parts.Channel.ExpireBytesAsync(request.Node);
     }
 
-    /// <summary>`fallocate`. It checks the quota and sets the length, but reserves nothing on disks.</summary>
+    /// <summary>Handles <c>fallocate</c>: checks the quota and sets the size, but reserves no space.</summary>
     public async Task AllocateAsync(FuseRequest request)
     {
         var handle = files[request.U64()];
@@ -137,7 +137,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             await file.ExtendAsync(handle.Client, end);
     }
 
-    /// <summary>`SEEK_DATA` and `SEEK_HOLE`.</summary>
+    /// <summary>Handles <c>SEEK_DATA</c> and <c>SEEK_HOLE</c>.</summary>
     public Task SeekAsync(FuseRequest request)
     {
         var attributes = files[request.U64()].File.Node.Attributes;
@@ -154,7 +154,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         return Task.CompletedTask;
     }
 
-    /// <summary>`close`, also of a copy of the descriptor.</summary>
+    /// <summary>Handles each <c>close</c>, including that of a duplicated descriptor.</summary>
     public async Task FlushAsync(FuseRequest request)
     {
         var handle = files[request.U64()];
@@ -166,7 +166,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
     public Task SyncAsync(FuseRequest request) => CommitAsync(files[request.U64()]);
 
-    /// <summary>The last worker may have closed it.</summary>
+    /// <summary>Releases a handle, unless the previous worker has already closed it.</summary>
     public Task ReleaseAsync(FuseRequest request) =>
         files.Find(request.U64()) is { } handle ? files.CloseAsync(handle) : Task.CompletedTask;
 
@@ -204,7 +204,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             if (request.Opcode == Opcode.SetLock && !mayEnd)
                 throw new EosException(Errno.TryAgain, "it is locked");
 
-            // `flock` gives up the old lock first, or two who have shared one would wait for each other
+            // `flock` releases the old lock first; otherwise two holders of a shared lock would deadlock.
             if (wanted.Range.IsOfFlock && request.Opcode != Opcode.SetLock)
                 await locks.ReleaseAsync(wanted);
             await Task.Delay(pause);
@@ -217,7 +217,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     }
 
     /// <summary>Buffers a write, or commits it if the file is shared.</summary>
-    /// <param name="offset">Null: it is an append.</param>
+    /// <param name="offset">The file offset, or null for an append.</param>
     private async Task WriteAsync(FuseRequest request, Handle handle, long? offset, ReadOnlyMemory<byte> bytes)
     {
         var file = handle.File;
@@ -246,8 +246,8 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         }
     }
 
-    /// <summary>Asks the instance, so that a program sees all that was closed before.</summary>
-    /// <returns>Whether the bytes that the kernel has are still good.</returns>
+    /// <summary>Revalidates a file with the server to provide close-to-open consistency.</summary>
+    /// <returns>Whether the kernel's cached data is still valid.</returns>
     private async Task<bool> CheckAsync(Handle handle, OpenFlags flags)
     {
         var file = handle.File;
@@ -261,13 +261,13 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
                 : throw NodeTable.Gone();
         }
 
-        // A reader of a small file takes no hold at first, so it must have the bytes before the file can be removed.
+        // A small file is not held open on the server at first, so fetch its data before it can be removed.
         if (!handle.Writes && node is { IsUnread: true, Stored.Size: <= Fst.Capability.SmallBytes })
             node.Cached = null;
 
         var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);
 
-        // after ESTALE the kernel looks the name up again, but only once
+        // Retry here, because the kernel repeats the lookup only once after ESTALE.
         var isCached = await Conflicts.RetryAsync<bool?>(async () =>
             node.Names.Count > 0
             && (
@@ -281,8 +281,8 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         return isCached ?? throw NodeTable.Gone();
     }
 
-    /// <summary>Where the kernel needs the bytes, one request checks the name and begins the download.</summary>
-    /// <returns>False: the check is still to be made, and says what is wrong.</returns>
+    /// <summary>Validates the name and starts the download in one request, if the kernel needs the data.</summary>
+    /// <returns>False if a separate check is still needed, which then reports any error.</returns>
     private async Task<bool> TryBeginAsync(Handle handle)
     {
         var node = handle.File.Node;

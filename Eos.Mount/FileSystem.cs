@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Mount;
 
-/// <summary>Answers the requests of the kernel. It runs on one thread at a time, so nothing is locked.</summary>
+/// <summary>Dispatches FUSE requests to their handlers. It runs on one thread at a time and needs no locks.</summary>
 internal sealed class FileSystem
 {
     private readonly MountParts _parts;
@@ -63,7 +63,7 @@ internal sealed class FileSystem
         };
     }
 
-    /// <summary>Goes on where the last worker has stopped.</summary>
+    /// <summary>Resumes from the state of the previous worker.</summary>
     public void TakeOver()
     {
         foreach (var task in _files.Inherit())
@@ -99,7 +99,7 @@ internal sealed class FileSystem
         request.Dispose();
     }
 
-    /// <summary>Time passes. A program that is killed does not wait for the instance; its request goes on.</summary>
+    /// <summary>Runs periodic work. The calls of killed programs return at once, but their requests continue.</summary>
     public void Tick()
     {
         foreach (
@@ -116,7 +116,7 @@ internal sealed class FileSystem
         _parts.Save();
     }
 
-    /// <summary>Refuses further requests, and stores what was written.</summary>
+    /// <summary>Rejects further requests and commits all written data.</summary>
     public async Task EndAsync()
     {
         _isEnding = true;
@@ -160,7 +160,7 @@ internal sealed class FileSystem
         _ = task.ContinueWith(_work.Remove, TaskScheduler.Current);
     }
 
-    /// <summary>A handler that has not answered has succeeded.</summary>
+    /// <summary>Runs a request's handler, and replies with success if the handler has not replied.</summary>
     private async Task ServeAsync(FuseRequest request)
     {
         _parts.Unanswered.Begin(request);
@@ -183,7 +183,7 @@ internal sealed class FileSystem
             if (why == Errno.InputOutput || request.Opcode is Opcode.Flush or Opcode.Sync or Opcode.Write)
                 _parts.Log($"{request.Opcode} of process {request.Pid}: {text}");
             if (why == Errno.Stale)
-                _parts.Leases.Doubt(); // the kernel looks the path up again, but only once
+                _parts.Leases.Doubt(); // The kernel retries the lookup only once, so the result must be fresh.
             request.Refuse(why);
         }
         finally
@@ -194,8 +194,8 @@ internal sealed class FileSystem
     }
 
     /// <summary>
-    /// The instance says EPERM where POSIX says EACCES, but for changes of what an entry is. After ENOSYS the kernel
-    /// would never ask again.
+    /// Maps an exception to an errno. The server's EPERM becomes EACCES as in POSIX, except for <c>setattr</c> and
+    /// <c>link</c>. ENOSYS is avoided because the kernel would disable the operation.
     /// </summary>
     private static Errno ErrnoOf(Opcode opcode, Exception failure) =>
         failure switch

@@ -4,9 +4,9 @@ using static Eos.Api.LeaseProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Renews the leases, one request at a time: at each tick while programs use the mount, else seldom.</summary>
-/// <param name="evicted">Is told why an administrator ends the mount.</param>
-/// <param name="reportOpens">Is called before the node hears that leases have ended.</param>
+/// <summary>Renews leases one request at a time: on every tick while the mount is in use, rarely when idle.</summary>
+/// <param name="evicted">Called with the reason when an administrator evicts the mount.</param>
+/// <param name="reportOpens">Called before the end of leases is confirmed to the server.</param>
 internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Action<string> evicted)
 {
     private static readonly TimeSpan InUse = TimeSpan.FromSeconds(30),
@@ -23,7 +23,7 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
     public Task RenewIfDueAsync() =>
         _isWaiting || (IsIdle && BootClock.Instance.Now - _sentAt < IdleInterval) ? Task.CompletedTask : RenewAsync();
 
-    /// <summary>Renews now, or right after the renewal that is under way.</summary>
+    /// <summary>Renews now, or immediately after the renewal that is in progress.</summary>
     public async Task RenewAsync()
     {
         _isDue = true;
@@ -51,11 +51,11 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
             _ = AwaitRecallAsync();
     }
 
-    /// <summary>Asked before the first file is opened. Later renewals notice a finished upgrade.</summary>
+    /// <summary>Checks at startup whether the server tracks open files. Renewals detect a later upgrade.</summary>
     public static async Task<bool> HasOpenStateAsync(EosClient client, MountOptions options, ulong mount) =>
         (await AskAsync(client, new Renewal(mount, PlaceOf(options), 0, 0, [], []))).HasOpenState;
 
-    /// <summary>Keeps one request at the node, which answers it when a change waits for this mount.</summary>
+    /// <summary>Sends a long poll that the server completes when a change is waiting for this mount's lease.</summary>
     private async Task AwaitRecallAsync()
     {
         _awaitsRecall = true;
@@ -87,7 +87,7 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
         }
         catch (EosException)
         {
-            return new Renewed(default, Terms.None); // programs hear of the reason when they ask
+            return new Renewed(default, Terms.None); // Programs get the error from their own requests.
         }
     }
 }

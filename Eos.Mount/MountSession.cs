@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>One worker: it mounts or takes over, and serves until the mount ends or another follows.</summary>
-/// <param name="logins">Null: processes don't log in by themselves.</param>
+/// <summary>Runs a worker, which creates or takes over a mount and serves it until it stops or is replaced.</summary>
+/// <param name="logins">The clients for per-process credentials, or null if those are not used.</param>
 internal sealed class MountSession(
     MountOptions options,
     EosClient client,
@@ -17,10 +17,10 @@ internal sealed class MountSession(
     Action<string> log
 )
 {
-    /// <summary>How long the beginning waits for a node, and the end for commits.</summary>
+    /// <summary>The timeout for reaching a node at startup and for committing changes at shutdown.</summary>
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a worker that leaves waits for its requests. The next one takes the rest.</summary>
+    /// <summary>How long an outgoing worker waits for its requests. The next worker handles the rest.</summary>
     private static readonly TimeSpan LongestLeaving = TimeSpan.FromSeconds(2);
 
     private static readonly Shape<(ulong Id, bool IsTrusted, LocalIds Ids)> MountCodec = new(
@@ -38,10 +38,10 @@ internal sealed class MountSession(
     private readonly Loop _loop = new();
     private readonly TaskCompletionSource _toldToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>From any thread: the mount stores its changes, and ends.</summary>
+    /// <summary>Makes the mount commit its changes and exit. This method is thread-safe.</summary>
     public void Stop() => _toldToStop.TrySetResult();
 
-    /// <param name="serving">Is called when programs can use the folder.</param>
+    /// <param name="serving">Called when the mount is ready for use.</param>
     public async Task RunAsync(Action serving)
     {
         if (supervisor.TakeOver() is not { } inherited)
@@ -143,7 +143,7 @@ internal sealed class MountSession(
         }
     }
 
-    /// <summary>Returns when another worker waits. Without a supervisor, none ever does.</summary>
+    /// <summary>Completes when another worker is ready to take over, which requires a live supervisor.</summary>
     private async Task AwaitLeaveAsync()
     {
         var isToLeave = false;
@@ -206,7 +206,7 @@ internal sealed class MountSession(
         return answer.IsCompleted ? await answer : throw new EosException(Errno.Interrupted, "mount: interrupted");
     }
 
-    /// <returns>Why the mount can't act as other users; null: it can.</returns>
+    /// <summary>Returns the error that prevents the mount from impersonating users, or null if there is none.</summary>
     private static async Task<EosException?> FindDistrustAsync(EosClient client)
     {
         if (client.Claim.Token.Length > 0 && !LoginText.IsOne(client.Claim.Token))

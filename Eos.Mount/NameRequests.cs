@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Looking up and making names. Each is stored when it is answered.</summary>
+/// <summary>Handles the lookup and creation of names. Each change is committed before the response is sent.</summary>
 internal sealed class NameRequests(MountParts parts, OpenFiles files, FileRequests opens)
 {
     private NodeTable Nodes => parts.Nodes;
@@ -59,7 +59,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     {
         var file = Nodes[request.U64()];
         var name = request.Name();
-        if (file.Stored is { Kind: EntryKind.Link, Target: var target }) // it never changes, so a copy will do
+        if (file.Stored is { Kind: EntryKind.Link, Target: var target }) // Symbolic links are immutable, so copy it.
         {
             await MakeLinkAsync(request, name, target);
             return;
@@ -108,10 +108,10 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
         catch (EosException taken) when (taken.Why == Errno.Exists && !flags.HasFlag(OpenFlags.Exclusive))
         {
-            // another machine was faster
+            // Another client created the file first, so open that file.
         }
 
-        // what a later look finds may be another's file, so it is opened by the rights to that
+        // A later lookup may find another user's file, so that open needs a permission check.
         var isNew = made is not null;
         made?.Node.CreatedAs = name;
         var node = made?.Node ?? await LookAsync(request, name);
@@ -136,7 +136,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
     }
 
-    /// <summary>O_TMPFILE. The file lies in the spool until it is linked.</summary>
+    /// <summary>Handles O_TMPFILE. The file stays in the spool until it is linked.</summary>
     public async Task CreateUnnamedAsync(FuseRequest request)
     {
         var flags = (OpenFlags)request.U32();
@@ -150,12 +150,12 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
         node.Unnamed = wanted;
 
-        // The kernel takes the link away.
+        // Report one link, which the kernel then subtracts.
         var answer = new FuseAnswer().Entry(node.Id, node.Attributes with { Links = 1 }, TimeSpan.Zero);
         await opens.OpenAsync(request, node, flags, answer, new Done(default));
     }
 
-    /// <summary>Stores a file of O_TMPFILE. Whoever opens the new name waits for its bytes.</summary>
+    /// <summary>Links and commits an O_TMPFILE file. Clients that open the new name wait for its data.</summary>
     private async Task NameAsync(FuseRequest request, string name, OpenFile file)
     {
         var (node, client, unnamed) = (file.Node, request.Caller, file.Node.Stored);
@@ -203,7 +203,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         }
     }
 
-    /// <summary>The instance gets what the umask has removed too, because a default ACL takes its place.</summary>
+    /// <summary>Applies the umask but also encodes the masked bits, since a default ACL overrides it.</summary>
     private static uint Masked(uint mode, uint umask) =>
         (mode & ~umask & Node.PermissionBits) | ((mode & umask & Node.PermissionBits) << SetIds.UmaskShift);
 
@@ -215,7 +215,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             WantsStatus = true,
         };
 
-    /// <summary>By a lease on what was seen under the name, or by a page of the directory.</summary>
+    /// <summary>Answers a lookup from a leased earlier lookup or from a cached directory page, if possible.</summary>
     private bool TryAnswerKnown(FuseRequest request, Node parent, string name)
     {
         if (
@@ -247,7 +247,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     private Task MakeLinkAsync(FuseRequest request, string name, string target)
     {
-        // Earlier releases would take it for the number of a file.
+        // Older releases would interpret such a target as a file id.
         var text = EntryNumber.IsOne(target) && !parts.Leases.HasOpenState ? $"./{target}" : target;
         return MakeAsync(request, name, (head, path) =>
             new MakeLink(head, path, text, Replace: false) { IsLiteral = true }
@@ -261,8 +261,8 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         AnswerEntry(request, node, parts.Options.Cache);
     }
 
-    /// <param name="unnamed">The node that stands for what is made; null: a new one does.</param>
-    /// <returns>What was made, if the answer describes it.</returns>
+    /// <param name="unnamed">The existing node to use for the created entry, or null to add a new node.</param>
+    /// <returns>The created node, or null if the response does not describe it.</returns>
     private async Task<(Node Node, IFinal Answer)?> ChangeAsync(
         FuseRequest request,
         string name,
@@ -294,7 +294,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     private async Task<Node> LookAsync(FuseRequest request, string name) =>
         await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
 
-    /// <returns>Null: the name does not exist.</returns>
+    /// <summary>Looks up a name on the server. Returns null if it does not exist.</summary>
     private async Task<Node?> FindAsync(FuseRequest request, string name)
     {
         var parent = Nodes[request.Node];
@@ -308,7 +308,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
                 return null;
             }
 
-            // the kernel checks its names while others remove them: an answer from before must not bring one back
+            // The kernel revalidates names during removals, so an outdated response must not restore a name.
             if (known is not null && Nodes.Find(parent, name) != known)
                 continue;
 

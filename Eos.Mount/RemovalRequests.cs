@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Removing and renaming names. Each is stored when it is answered.</summary>
+/// <summary>Handles the removal and renaming of names. Each change is committed before the response is sent.</summary>
 internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
 {
     private const uint NoReplace = 1,
@@ -48,7 +48,7 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
         if (flags is not (0 or NoReplace or Exchange) || (flags == Exchange && !parts.Leases.HasOpenState))
             throw new EosException(Errno.Invalid, "this kind of rename is not supported");
 
-        // whoever finds the file under its new name must find its bytes
+        // Commit first, so that anyone who finds the file under its new name also finds its data.
         var client = request.Caller;
         foreach (var (parent, name) in flags == Exchange ? [from, to] : new[] { from })
             if (Nodes.Find(parent, name) is { Open: not null } written)
@@ -80,7 +80,7 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
         }
     }
 
-    /// <summary>Takes a name from a file in such a way that programs which have it open can go on.</summary>
+    /// <summary>Removes a file's name while keeping its data available to programs that have it open.</summary>
     private Task RemovingAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
     {
         if (Nodes.Find(parent, name) is not { IsDirectory: false } node || parts.Unanswered.WasSent(request))
@@ -99,7 +99,7 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
         });
     }
 
-    /// <summary>A file that can't be read can still be removed.</summary>
+    /// <summary>Copies the data locally. Errors are only logged, so that unreadable files can be removed.</summary>
     private async Task KeepBytesAsync(OpenFile file)
     {
         try

@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The commands that are not the client's: those that run nodes or mounts, and those for packages.</summary>
+/// <summary>Dispatches the non-client commands, which run nodes and mounts or generate files for packages.</summary>
 internal static class OwnCommands
 {
     private static readonly (string Line, string Text)[] Explained =
@@ -60,7 +60,7 @@ internal static class OwnCommands
         ),
     ];
 
-    /// <summary>What `eos --help` says before the commands of the client.</summary>
+    /// <summary>The text that <c>eos --help</c> prints before the client commands.</summary>
     public static string Usage => string.Concat(Explained.Select(command => UsageOf(command) + "\n"));
 
     public static bool Has(string arg) =>
@@ -76,7 +76,7 @@ internal static class OwnCommands
                 or "--complete"
                 or "--man-page";
 
-    /// <returns>An errno.</returns>
+    /// <returns>The exit code, which is an errno.</returns>
     public static async Task<int> RunAsync(string command, string[] args)
     {
         var home = Home.OfThisUser;
@@ -107,7 +107,7 @@ internal static class OwnCommands
         }
     }
 
-    /// <summary>A node that somebody starts by hand is the one that their next commands mean.</summary>
+    /// <summary>Runs a node. A manually started node becomes the default for the user's later commands.</summary>
     private static Task<int> ServeAsync(Home home, string[] args) =>
         ServerCommand.RunAsync(
             home.ServerData is { } data ? ["--data", data, .. args] : args,

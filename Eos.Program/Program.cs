@@ -5,7 +5,7 @@ var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>();
 foreach (var warning in IneffectiveVariables.WarningsFor(args.FirstOrDefault(), variables))
     Console.Error.WriteLine(warning);
 
-// Most runs are commands of the client, which load nothing of the node.
+// Most invocations are client commands, which do not load any server code.
 if (args is [var first, .. var rest] && OwnCommands.Has(first))
     return await OwnCommands.RunAsync(first, rest);
 if (args is ["--help" or "-h"])

@@ -8,20 +8,18 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>
-/// Carries out what the table of administrators' commands says: answers, refuses, or changes the configuration.
-/// </summary>
+/// <summary>Executes the outcome of an admin command: replies, fails, or changes the configuration.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AdminOperation(Administer request, AdminVerdict verdict, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    /// <summary>Characters of a part of a report, so that none is too large for a message.</summary>
+    /// <summary>The max size of one part of a report, in characters, so that it fits in a message.</summary>
     private const int PartSize = 60_000;
 
-    /// <summary>The caller names the keys. Other commands also store defaults, of which nobody is warned.</summary>
+    /// <summary>Whether the caller chose the keys. Other commands store defaults, which get no warning.</summary>
     private bool SetsKeys => request.Verb is "config" or "txgw" or "proxygroupadd";
 
-    /// <summary>The operation for a request: one of its own, or this.</summary>
+    /// <summary>Creates the command's own operation if it has one, or else a generic one.</summary>
     public static Operation Create(Administer request, VirtualIdentity who, OperationFacts facts)
     {
         var verdict = AdminTable.Decide(
@@ -38,7 +36,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
             : new AdminOperation(request, verdict, who, facts);
     }
 
-    /// <summary>The part of a long report that begins at a row: records first, then lines.</summary>
+    /// <summary>Returns the part of a long report that starts at the requested row. Records precede lines.</summary>
     public static Report Part(Administer request, ImmutableArray<AdminRecord> records, ImmutableArray<string> lines)
     {
         var at = (int)Math.Min(request.From, (ulong)int.MaxValue);
@@ -112,7 +110,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
         }
     }
 
-    /// <summary>Null: the outcome is not known.</summary>
+    /// <summary>Evaluates a command against the current roster. Returns null if the outcome is unknown.</summary>
     private async Task<AdminVerdict?> ConsultAsync(AdminVerdict.Consult consult)
     {
         if (Facts.Roster() is null)

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Admin;
 
-/// <summary>Every administrator's command that the gateway knows.</summary>
+/// <summary>The table of all admin commands that a gateway supports.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AdminTable
 {
@@ -59,7 +59,7 @@ public static class AdminTable
         .ToFrozenDictionary(v => (v.Noun, v.Verb));
 
     /// <summary>
-    /// What a request comes to; EINVAL when there is no such command, EPERM when it is not the caller's to give.
+    /// Evaluates a request. Fails with EINVAL if the command is unknown, or EPERM if the caller may not run it.
     /// </summary>
     public static AdminVerdict Decide(AdminFacts facts)
     {

@@ -14,7 +14,7 @@ namespace Eos.Admin;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AdminRight
 {
-    /// <summary>Anybody; what it says or does is decided further on.</summary>
+    /// <summary>Any caller. The command itself may apply further checks.</summary>
     Everybody = 1,
 
     /// <summary>uid 0, uid 3 and gid 4 (adm), and sudoers.</summary>
@@ -35,25 +35,25 @@ public sealed record AdminFacts(
     GatewaySettings Settings
 )
 {
-    /// <summary>Users and groups as the node has them that was asked.</summary>
+    /// <summary>The users and groups known to the node that received the request.</summary>
     public UserBook Users { get; init; } = UserBook.Empty;
 
-    /// <summary>Who has asked the node lately.</summary>
+    /// <summary>Returns the recent client sessions of this node.</summary>
     public Func<ImmutableArray<SessionView>> Sessions { get; init; } = () => [];
 
-    /// <summary>How the endpoints of routes are.</summary>
+    /// <summary>The status of the endpoints that routes point to.</summary>
     public EndpointStandings Endpoints { get; init; } = EndpointStandings.None;
 
     /// <summary>The storage format of the instance.</summary>
     internal int Format { get; init; } = Levels.OfThisBuild.Formats.Highest;
 
-    /// <summary>Null: the format of the instance allows this command.</summary>
+    /// <summary>Returns an error if the storage format does not support accounts yet, or else null.</summary>
     internal AdminVerdict? RequireAccounts() =>
         Levels.RequireAccounts(Format, $"'{Request.Noun} {Request.Verb}'") is { } error
             ? new AdminVerdict.No(error)
             : null;
 
-    /// <summary>The n-th word, or nothing.</summary>
+    /// <summary>Returns the argument at the index, or an empty string if there is none.</summary>
     public string Word(int index) => index < Request.Arguments.Length ? Request.Arguments[index] : "";
 
     public bool Has(string option) => Request.Options.ContainsKey(option);
@@ -72,18 +72,20 @@ public abstract record AdminVerdict
 
     public static AdminVerdict Refuse(Errno why, string text) => new No(new Refusal(why, text));
 
-    /// <summary>Change the configuration, then say so. The rule is pure and is asked about the newest state.</summary>
+    /// <summary>
+    /// Changes the configuration, then prints the lines. <c>revise</c> is pure and gets the latest state.
+    /// </summary>
     public static AdminVerdict Change(Func<InstanceState, Revision> revise, params IEnumerable<string> lines) =>
         new Alter(revise, [.. lines]);
 
-    /// <summary>Read rows beside the configuration first, below a prefix (<see cref="InstanceRows"/>).</summary>
+    /// <summary>Reads the <see cref="InstanceRows"/> with a key prefix, then evaluates them.</summary>
     public static AdminVerdict Look(
         string prefix,
         Func<ImmutableSortedDictionary<string, string>, AdminVerdict> decide
     ) => new Read(prefix, decide);
 
-    /// <summary>Ask the actor of that name on every node, then decide by what came in time.</summary>
-    /// <param name="enough">With such an answer no other is waited for; null: all are.</param>
+    /// <summary>Sends a message to the named actor on every node and evaluates the timely replies.</summary>
+    /// <param name="enough">Ends the wait at the first matching reply. If null, waits for all nodes.</param>
     public static AdminVerdict AskNodes(
         string actor,
         object message,
@@ -91,17 +93,17 @@ public abstract record AdminVerdict
         Func<INodeReply, bool>? enough = null
     ) => new Survey(actor, message, decide, enough, OnlyHere: false);
 
-    /// <summary>The same of this node alone.</summary>
+    /// <summary>Sends a message to the named actor on this node only and evaluates the reply.</summary>
     public static AdminVerdict AskThisNode(
         string actor,
         object message,
         Func<ImmutableArray<INodeReply>, AdminVerdict> decide
     ) => new Survey(actor, message, decide, null, OnlyHere: true);
 
-    /// <summary>Read the counters of this node's gateway, which are the answer.</summary>
+    /// <summary>Replies with the counters of this node's gateway.</summary>
     public static AdminVerdict Count(GatewaySignals.ReadCounts request) => new ReadCounts(request);
 
-    /// <summary>It takes several replies: the operation answers <see cref="Report"/> or refuses.</summary>
+    /// <summary>Runs a multi-step operation, which ends with a <see cref="Report"/> or an error.</summary>
     public static AdminVerdict Run(Func<OperationFacts, Operation> operation) => new Start(operation);
 
     public sealed record Tell(ImmutableArray<AdminRecord> Records, ImmutableArray<string> Lines) : AdminVerdict;
@@ -125,13 +127,13 @@ public abstract record AdminVerdict
 
     public sealed record Start(Func<OperationFacts, Operation> Operation) : AdminVerdict;
 
-    /// <summary>Read the roster of the nodes first.</summary>
+    /// <summary>Reads the node roster, then evaluates the command.</summary>
     internal sealed record Consult(Func<RosterState, AdminVerdict> Decide) : AdminVerdict;
 
-    /// <summary>Make the change that a <see cref="Consult"/> has decided, unless the roster has changed.</summary>
+    /// <summary>Applies the change that a <see cref="Consult"/> produced, unless the roster has changed.</summary>
     internal sealed record Amend(Revision Revision, AdminVerdict Then) : AdminVerdict
     {
-        /// <summary>Runs first, and may refuse the change.</summary>
+        /// <summary>An optional check that runs first and may reject the change.</summary>
         public Func<OperationFacts, Operation>? Check { get; init; }
     }
 }

@@ -3,11 +3,11 @@ using System.Globalization;
 
 namespace Eos.Admin;
 
-/// <summary>Where the compaction of an instance stands, as one node knows it. Times by the node's own clock.</summary>
-/// <param name="Due">When it is to begin next; null: not at all.</param>
-/// <param name="Interval">Zero: once.</param>
-/// <param name="Ratio">Bytes before by bytes after, of the last run.</param>
-/// <param name="Trouble">Why the last run failed; empty: it did not.</param>
+/// <summary>One node's view of the instance's compaction. Times use the node's own clock.</summary>
+/// <param name="Due">The next start time, or null if none is scheduled.</param>
+/// <param name="Interval">The time between runs, or zero for one run.</param>
+/// <param name="Ratio">The size before the last run divided by the size after it.</param>
+/// <param name="Trouble">The error of the last run, or empty.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CompactionState(
     bool IsMaster,
@@ -21,9 +21,7 @@ public sealed record CompactionState(
 {
     public static readonly CompactionState Start = new(false, false, false, null, TimeSpan.Zero, 1, "");
 
-    /// <summary>
-    /// EOS's words. Only the master may write, so elsewhere compaction is blocked, whatever was ordered.
-    /// </summary>
+    /// <summary>The phase, as EOS names it. Only the master may write, so other nodes report <c>blocked</c>.</summary>
     public string Phase =>
         IsRunning ? "compacting"
         : !IsMaster ? "blocked"
@@ -31,7 +29,7 @@ public sealed record CompactionState(
         : HasRun ? "wait"
         : "starting";
 
-    /// <summary>`status=wait waitstart=12 interval=60 ratio=3.4:1`.</summary>
+    /// <summary>Formats the state, such as <c>status=wait waitstart=12 interval=60 ratio=3.4:1</c>.</summary>
     public string Text(TimeSpan now)
     {
         var wait = IsMaster && Due is { } due && due > now ? (long)Math.Ceiling((due - now).TotalSeconds) : 0;

@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `config`: the configuration of the instance as a whole. The live one has a name; whatever takes its place puts it by
-/// first, under that name or as a backup, so that nothing that was ever configured is lost by a word.
+/// Implements <c>config</c>, which manages the instance's configuration as a whole. The active configuration is saved
+/// under its name or as a backup before it is replaced, so that no command loses settings.
 /// </summary>
 internal static class ConfigVerbs
 {
@@ -124,7 +124,7 @@ internal static class ConfigVerbs
             ));
     }
 
-    /// <summary>The words behind the name are the lines of the file.</summary>
+    /// <summary>Stores a configuration file, whose lines are the arguments after the name.</summary>
     private static AdminVerdict Export(AdminFacts f)
     {
         var name = f.Word(0);
@@ -184,7 +184,7 @@ internal static class ConfigVerbs
         );
     }
 
-    /// <summary>A configuration that was put by, or a backup; ENOENT.</summary>
+    /// <summary>Reads a saved configuration or backup by name. Fails with ENOENT if there is none.</summary>
     private static AdminVerdict Named(string name, Func<ImmutableSortedDictionary<string, string>, AdminVerdict> decide)
     {
         if (!IsName(name))

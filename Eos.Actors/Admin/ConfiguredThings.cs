@@ -3,10 +3,10 @@ using Eos.Views;
 
 namespace Eos.Admin;
 
-/// <summary>What the commands about spaces, groups, nodes and filesystems have in common.</summary>
+/// <summary>Helpers shared by the commands that configure spaces, groups, nodes and filesystems.</summary>
 internal static class ConfiguredThings
 {
-    /// <summary>Letters, digits and a few signs; nothing that the configuration's own keys are made with.</summary>
+    /// <summary>Checks that a name is valid, which excludes the separators of configuration keys.</summary>
     public static bool IsName(string name) =>
         name.Length is > 0 and <= 255 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or ':');
 
@@ -16,13 +16,13 @@ internal static class ConfiguredThings
     public static Revision Set(AdminFacts f, InstanceState now, string kind, string name, string key, string value) =>
         Revision.Set(ViewConfiguration.Section, Key(f, kind, name, key), value);
 
-    /// <summary>Everything that is configured for the thing, taken away.</summary>
+    /// <summary>Returns the change that removes all settings of a space, group or node.</summary>
     public static Revision Clear(AdminFacts f, InstanceState now, string kind, string name) =>
         now.Section(ViewConfiguration.Section)
             .Keys.Where(key => key.StartsWith(Key(f, kind, name, ""), StringComparison.Ordinal))
             .Aggregate(Revision.None, (revision, key) => revision.And(ViewConfiguration.Section, key, null));
 
-    /// <summary>Both.</summary>
+    /// <summary>Merges the values of two revisions.</summary>
     public static Revision Join(this Revision one, Revision other) =>
         one with
         {

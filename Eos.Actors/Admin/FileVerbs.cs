@@ -6,7 +6,7 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>Commands about versions and locks of single files. Directories decide who may.</summary>
+/// <summary>Implements the commands for a file's versions and locks. The file's directory checks permissions.</summary>
 internal static class FileVerbs
 {
     private const int DefaultLock = 86_400;

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`map ls|link|unlink`: paths that begin with one prefix mean another.</summary>
+/// <summary>Implements <c>map ls|link|unlink</c>, which map one path prefix to another.</summary>
 internal static class MapVerbs
 {
     public static readonly AdminVerb[] All =

@@ -8,7 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `ns master`: hands an order, or the question for the log, to this node's master actor. Orders are root's.
+/// Implements <c>ns master</c> by forwarding the request to this node's master actor. Only reading the log is allowed
+/// without root.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterOperation(IMasterRequest request, VirtualIdentity who, OperationFacts facts)

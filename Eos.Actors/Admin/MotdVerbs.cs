@@ -5,8 +5,8 @@ using static Eos.Admin.AdminVerdict;
 namespace Eos.Admin;
 
 /// <summary>
-/// `motd`: the message of the day, for everybody to read and for root to set. It is kept with the configuration, in a
-/// form without line ends.
+/// Implements <c>motd</c>, the message of the day, which everybody can read and root can set. It is stored in the
+/// configuration as Base64, to avoid line breaks.
 /// </summary>
 internal static class MotdVerbs
 {

@@ -5,7 +5,9 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>`ns stat|cache|reserve-ids|compact`, and what of `ns` has no meaning here.</summary>
+/// <summary>
+/// Implements <c>ns stat|cache|reserve-ids|compact</c>, and rejects <c>ns</c> commands that do not apply.
+/// </summary>
 internal static class NsVerbs
 {
     private static readonly string[] Types =
@@ -90,8 +92,8 @@ internal static class NsVerbs
     }
 
     /// <summary>
-    /// `on [delay [interval [type]]]`, `off`. What is compacted does not depend on the type: names and files lie
-    /// together.
+    /// Handles <c>off</c> and <c>on [delay [interval [type]]]</c>. The type is ignored, because files and directories
+    /// are stored together.
     /// </summary>
     private static AdminVerdict Compact(AdminFacts f)
     {

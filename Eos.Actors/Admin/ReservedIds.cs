@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `ns reserve-ids`: numbers up to the given ones are never given again. First it stands in the configuration, which
-/// every gateway follows and so passes over what it has in stock; then the allocator goes on behind them.
+/// Implements <c>ns reserve-ids</c>, after which ids up to the given values are never allocated. The limits are first
+/// stored in the configuration, so that gateways skip ids they already hold; then the allocator is advanced.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReservedIds(
@@ -23,7 +23,7 @@ public sealed class ReservedIds(
 {
     private const string Section = "global";
 
-    /// <summary>Up to which number nothing is given; 0: none is reserved.</summary>
+    /// <summary>Returns the highest reserved id, or 0 if none is reserved.</summary>
     public static ulong FindHighest(InstanceState instance, IdProtocol.Counter counter) =>
         ulong.TryParse(
             instance[Section, KeyOf(counter)],

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`route ls|link|unlink`: prefixes of paths that another instance has.</summary>
+/// <summary>Implements <c>route ls|link|unlink</c>, which route path prefixes to other instances.</summary>
 internal static class RouteVerbs
 {
     public static readonly AdminVerb[] All =

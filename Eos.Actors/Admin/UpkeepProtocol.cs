@@ -4,49 +4,48 @@ using Eos.Kernel;
 namespace Eos.Admin;
 
 /// <summary>
-/// What keeps a node small: compaction, which the master leads, and forgetting what is remembered. A gateway tells all
-/// nodes, and each answers; nothing is repeated. The master asks nodes one after the other to compact what they have.
+/// Messages for node maintenance: compaction and cache clearing. A gateway sends a message to all nodes, without
+/// retries, and each replies. The master asks the nodes to compact one at a time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpkeepProtocol
 {
-    /// <summary>The actor's name below `/user` on every node.</summary>
+    /// <summary>The actor's name under <c>/user</c> on every node.</summary>
     public const string Name = "upkeep";
 
     /// <summary>
-    /// Compact after so long, and then again and again; or not. Held in memory by every node, so that whoever is master
-    /// then does it. Answered <see cref="Status"/>.
+    /// Schedules or disables compaction. Every node keeps the schedule in memory, so that any later master runs it. The
+    /// reply is <see cref="Status"/>.
     /// </summary>
-    /// <param name="Interval">Zero: once.</param>
+    /// <param name="Interval">The time between runs, or zero for one run.</param>
     public sealed record Set(bool On, TimeSpan Delay, TimeSpan Interval);
 
-    /// <summary>Answered <see cref="Status"/>.</summary>
+    /// <summary>Requests the compaction <see cref="Status"/>.</summary>
     public sealed record Ask;
 
-    /// <param name="Text">As <see cref="CompactionState.Text"/> has it.</param>
+    /// <param name="Text">The result of <see cref="CompactionState.Text"/>.</param>
     public sealed record Status(string Node, bool IsMaster, string Text) : INodeReply;
 
-    /// <summary>Compact the files of this node's member of the group. Answered <see cref="Compacted"/>.</summary>
+    /// <summary>Compacts the files of this node's Raft member. The reply is <see cref="Compacted"/>.</summary>
     public sealed record Compact;
 
-    /// <param name="Before">Bytes.</param>
-    /// <param name="Trouble">Empty: it went well.</param>
+    /// <summary>
+    /// The sizes before and after a compaction, in bytes. <c>Trouble</c> is the error, or empty on success.
+    /// </summary>
     public sealed record Compacted(string Node, ulong Before, ulong After, string Trouble) : INodeReply;
 
-    /// <summary>
-    /// Directories go to sleep, and gateways forget what they remember of them. Answered <see cref="Done"/>.
-    /// </summary>
-    /// <param name="Directory">0: all of them.</param>
+    /// <summary>Unloads directories and removes them from gateway caches. The reply is <see cref="Done"/>.</summary>
+    /// <param name="Directory">The directory, or 0 for all.</param>
     public sealed record Forget(DirectoryId Directory) : IToGateway;
 
-    /// <summary>Gateways remember at most so many directories. Answered <see cref="Done"/>.</summary>
+    /// <summary>Sets the max number of directories that a gateway caches. The reply is <see cref="Done"/>.</summary>
     public sealed record Remember(uint Most) : IToGateway;
 
-    /// <summary>Gateways read users and groups of their machines again. Answered <see cref="Done"/>.</summary>
+    /// <summary>Makes gateways reload their machines' users and groups. The reply is <see cref="Done"/>.</summary>
     public sealed record ReadUsers : IToGateway;
 
     public sealed record Done(string Node) : INodeReply;
 
-    /// <summary>Is handed on to this node's gateway.</summary>
+    /// <summary>A message that is forwarded to the receiving node's gateway.</summary>
     public interface IToGateway;
 }

@@ -5,7 +5,7 @@ using static Eos.Admin.UpkeepProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>The bytes of what nodes are told about compaction and forgetting.</summary>
+/// <summary>The wire format of the compaction and cache messages.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpkeepWire
 {

@@ -3,10 +3,9 @@ using Eos.Wire;
 namespace Eos.Api;
 
 /// <summary>
-/// A path means this directory or file and no other. The path only says where it was last seen: if it is not there, the
-/// request is refused with ESTALE.
+/// Pins a request path to one file or directory. The request fails with ESTALE if that entry is no longer at the path.
 /// </summary>
-/// <param name="Path">Normalised.</param>
+/// <param name="Path">The normalized path at which the client last found the entry.</param>
 /// <param name="Number">The id of a directory, or the <see cref="FileRecord.Inode"/> of a file.</param>
 internal sealed record Anchor(string Path, ulong Number, bool IsFile)
 {

@@ -1,6 +1,6 @@
 namespace Eos.Api;
 
-/// <summary>What clients and directories both know about extended attributes.</summary>
+/// <summary>Extended attribute keys and rules that both clients and directory actors use.</summary>
 internal static class AttributeKeys
 {
     public const string Permissions = "sys.permissions",
@@ -8,13 +8,13 @@ internal static class AttributeKeys
         UserAcl = "user.acl",
         OwnerAcl = "sys.owner.acl";
 
-    /// <summary>Values that are not text are written in Base64 behind this, as EOS does.</summary>
+    /// <summary>The prefix of a Base64-encoded binary attribute value, as in EOS.</summary>
     public const string BinaryPrefix = "base64:";
 
     public static bool Allows(char letter) =>
         !(char.IsWhiteSpace(letter) || char.IsControl(letter) || letter is '=' or '"');
 
-    /// <summary>A `user.*` attribute to which the instance gives no meaning.</summary>
+    /// <summary>Checks whether the key is a <c>user.*</c> attribute without special meaning to Eos.</summary>
     public static bool IsPlain(string key) =>
         key.StartsWith("user.", StringComparison.Ordinal)
         && key["user.".Length..].Split('.')[0]

@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace Eos.Api;
 
-/// <summary>How a client names a sample of the namespace in the position of a check.</summary>
+/// <summary>Encodes a sample of the namespace as the start position of a namespace check.</summary>
 internal static class CheckSample
 {
     public const string Suffix = "-sample";
 
-    /// <summary>The stored format fixes this number.</summary>
+    /// <summary>The number of hash slots in the namespace, fixed by the storage format.</summary>
     public const int Slots = 4096;
 
-    /// <summary>A range with at least that share of the slots. Slots are hashes, so any range is fair.</summary>
-    /// <param name="random">Selects the range. Ranges are aligned, so that those at the ends are not rare.</param>
+    /// <summary>Picks a range of at least that percentage of the slots. Hashing makes any range unbiased.</summary>
+    /// <param name="random">Selects the range. Ranges are aligned so that edge slots are not rarely picked.</param>
     public static string Choose(double percent, uint random)
     {
         var count = Math.Max(1, (int)Math.Ceiling(Slots * percent / 100));

@@ -1,11 +1,11 @@
 namespace Eos.Api;
 
-/// <summary>The options by which an upload says that it is a copy, so that a private file stays private.</summary>
+/// <summary>Upload options that name the source of a copy, so that a private file stays private.</summary>
 internal static class CopyOptions
 {
-    /// <summary>The path of the source in this instance.</summary>
+    /// <summary>The option that holds the path of a source file in this instance.</summary>
     public const string Source = "eos.copyof";
 
-    /// <summary>The octal mode of a local source.</summary>
+    /// <summary>The option that holds the octal mode of a local source file.</summary>
     public const string SourceMode = "eos.source-mode";
 }

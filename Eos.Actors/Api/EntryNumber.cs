@@ -5,26 +5,25 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// A file or directory named by its number in place of a path: `fid:` and `fxid:` a file, `cid:` `cxid:` `pid:` `pxid:`
-/// a directory, decimal and hexadecimal; `inode:` either, decimal, as `fileinfo` shows it.
+/// Identifies a file or directory by id instead of by path. Files use <c>fid:</c> or <c>fxid:</c>; directories use
+/// <c>cid:</c>, <c>cxid:</c>, <c>pid:</c> or <c>pxid:</c> (x means hex). <c>inode:</c> takes the decimal inode of
+/// either, as <c>fileinfo</c> shows it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EntryNumber(FileId? File, DirectoryId? Directory)
 {
-    /// <summary>
-    /// EOS's inode of a file is its number shifted by so many bits; that of a directory is its number.
-    /// </summary>
+    /// <summary>The left shift from a file id to its EOS inode. A directory's inode equals its id.</summary>
     private const int InodeShift = 28;
 
-    /// <summary>EOS's other inode of a file: its number with the highest bit set.</summary>
+    /// <summary>The bit that EOS's alternative inode encoding sets in a file id.</summary>
     private const ulong InodeBit = 1UL << 63;
 
     private static readonly string[] Prefixes = ["fid:", "fxid:", "cid:", "cxid:", "pid:", "pxid:", "inode:"];
 
-    /// <summary>Whether the text names something by its number, well or badly.</summary>
+    /// <summary>Checks whether the text starts with an id prefix, without validating the id.</summary>
     public static bool IsOne(string text) => Prefixes.Any(p => text.StartsWith(p, StringComparison.Ordinal));
 
-    /// <summary>EINVAL: not a number behind the prefix, or none that anything can have.</summary>
+    /// <summary>Parses a prefixed id. Returns EINVAL if the id is not a positive number.</summary>
     public static (EntryNumber Number, Refusal? Refusal) Parse(string text)
     {
         var colon = text.IndexOf(':');

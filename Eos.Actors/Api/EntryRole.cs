@@ -1,46 +1,46 @@
 namespace Eos.Api;
 
-/// <summary>What a directory entry is. It is derived by <see cref="EntryRoles"/>, and never stored.</summary>
+/// <summary>The role of a directory entry. It is derived by <see cref="EntryRoles"/> and never stored.</summary>
 internal enum EntryRole
 {
-    /// <summary>A file, directory or symbolic link under the name that users gave it.</summary>
+    /// <summary>A file, directory or symbolic link under its user-visible name.</summary>
     Current,
 
-    /// <summary>One name of a file that has several.</summary>
+    /// <summary>One of several names of a file.</summary>
     HardLink,
 
-    /// <summary>The entry that holds the contents of hard links.</summary>
+    /// <summary>The hidden entry that holds the contents of a hard-linked file.</summary>
     HardLinkTarget,
 
-    /// <summary>A current S3 object or folder whose key can't be a file name.</summary>
+    /// <summary>A current S3 object or folder whose key is not usable as a file name.</summary>
     EscapedKey,
 
-    /// <summary>The S3 object whose key ends with a slash.</summary>
+    /// <summary>An S3 object whose key ends with a slash.</summary>
     FolderMarker,
 
-    /// <summary>The directory with the EOS versions of one file.</summary>
+    /// <summary>The directory that holds the EOS versions of one file.</summary>
     VersionDirectory,
 
-    /// <summary>A file that Eos has moved into a version directory.</summary>
+    /// <summary>An earlier version of a file, which Eos has moved into a version directory.</summary>
     FileVersion,
 
     /// <summary>An earlier version of an S3 object.</summary>
     ObjectVersion,
 
-    /// <summary>The S3 version that records a deletion.</summary>
+    /// <summary>An S3 object version that records a deletion.</summary>
     DeleteMarker,
 
-    /// <summary>An upload that has no final name yet, or the directory of its parts.</summary>
+    /// <summary>An upload that has no final name yet, or the directory that holds its parts.</summary>
     StagedUpload,
 
-    /// <summary>A file in the directory of a staged upload.</summary>
+    /// <summary>A part file in the directory of a staged upload.</summary>
     UploadPart,
 }
 
-/// <summary>Derives the role of an entry from its stored name and attributes, and says what follows from it.</summary>
+/// <summary>Derives the role of an entry from its stored name and attributes, and classifies roles.</summary>
 internal static class EntryRoles
 {
-    /// <summary>The role as far as the name shows it. Without a reserved prefix it is current.</summary>
+    /// <summary>Returns the role that a name implies. A name without a reserved prefix is current.</summary>
     public static EntryRole OfName(string name) =>
         name switch
         {
@@ -56,10 +56,10 @@ internal static class EntryRoles
         };
 
     /// <summary>
-    /// A file version has its own id in its name. Other files in a version directory were put there by users, and
-    /// keep their own permissions.
+    /// Returns the role of a file. A file in a version directory is a version only if its name contains its own id.
+    /// Other files there were put there by users and keep their own permissions.
     /// </summary>
-    /// <param name="directory">The role of the file's directory.</param>
+    /// <param name="directory">The role of the directory that contains the file.</param>
     public static EntryRole OfFile(EntryRole directory, string name, FileRecord file) =>
         (directory, OfName(name)) switch
         {
@@ -70,7 +70,7 @@ internal static class EntryRoles
             (_, var role) => role,
         };
 
-    /// <summary>The role of a path: that of its last name, unless a directory above it decides.</summary>
+    /// <summary>Returns the role of a path's last component, unless an ancestor directory overrides it.</summary>
     public static EntryRole OfPath(ReadOnlySpan<string> names)
     {
         foreach (var name in names[..Math.Max(0, names.Length - 1)])
@@ -87,7 +87,7 @@ internal static class EntryRoles
         };
     }
 
-    /// <summary>The name that users know an entry by: that of its key, or of the file whose versions it has.</summary>
+    /// <summary>Returns the user-visible name of an entry: its S3 key, or the name of the versioned file.</summary>
     public static string VisibleName(string name) =>
         OfName(name) switch
         {
@@ -97,25 +97,23 @@ internal static class EntryRoles
             _ => name,
         };
 
-    /// <summary>Whether file protocols show the entry. A sync tool deletes what it sees and does not know.</summary>
+    /// <summary>Checks whether file protocols list the entry. Sync tools delete listed unknown entries.</summary>
     public static bool IsListed(this EntryRole role) => role is EntryRole.Current or EntryRole.HardLink;
 
-    /// <summary>Whether the entry has the current contents of a name or key, so that LRU rules apply to it.</summary>
+    /// <summary>Checks whether the entry holds the current data of a name or key, so LRU rules apply.</summary>
     public static bool IsCurrent(this EntryRole role) => role.IsListed() || role == EntryRole.EscapedKey;
 
-    /// <summary>Whether the entry is the current version of an S3 key, if it lies in a bucket.</summary>
+    /// <summary>Checks whether the entry, if it is in a bucket, is the current version of an S3 key.</summary>
     public static bool HasKey(this EntryRole role) => role.IsCurrent() || role == EntryRole.FolderMarker;
 
-    /// <summary>
-    /// Whether the entry belongs to an unfinished upload, which workflows and the audit log do not see.
-    /// </summary>
+    /// <summary>Checks whether the entry is part of an unfinished upload, hidden from workflows and audit.</summary>
     public static bool IsUnfinished(this EntryRole role) => role is EntryRole.StagedUpload or EntryRole.UploadPart;
 
-    /// <summary>Whether the entry is the version directory of a file, or lies in it.</summary>
+    /// <summary>Checks whether the entry is a version directory or a file version.</summary>
     public static bool IsFileHistory(this EntryRole role) =>
         role is EntryRole.VersionDirectory or EntryRole.FileVersion;
 
-    /// <summary>Whether the entry belongs to the history of an S3 key, which only S3 requests remove.</summary>
+    /// <summary>Checks whether the entry is in an S3 key's history, which only S3 requests may remove.</summary>
     public static bool IsObjectHistory(this EntryRole role) =>
         role is EntryRole.ObjectVersion or EntryRole.DeleteMarker;
 

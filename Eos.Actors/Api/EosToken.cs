@@ -10,14 +10,14 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>What a token says: who may do what where, until when. EOS's fields.</summary>
-/// <param name="Permission">Flags of an ACL rule.</param>
-/// <param name="Owner">User that its bearer acts as; empty: itself. <paramref name="Group"/> alike.</param>
-/// <param name="Generation">That of the instance when it was issued: raising it ends all tokens from before.</param>
-/// <param name="Paths">Files or directories, those end with a slash.</param>
-/// <param name="Tree">Everything below too.</param>
-/// <param name="Origins">`host#name#protocol`, regular expressions each; none: from anywhere.</param>
-/// <param name="Voucher">Its own number. <paramref name="Requester"/>: who asked for it.</param>
+/// <summary>The contents of an access token, with the same fields as in EOS.</summary>
+/// <param name="Permission">The granted permissions, as the flags of an ACL rule.</param>
+/// <param name="Owner">The user to act as, or empty for the bearer. Likewise <paramref name="Group"/>.</param>
+/// <param name="Generation">The instance's generation at issue. Raising it revokes all older tokens.</param>
+/// <param name="Paths">The files and directories that are covered. Directories end with a slash.</param>
+/// <param name="Tree">Whether everything below the paths is covered too.</param>
+/// <param name="Origins">The allowed origins as <c>host#name#protocol</c> regexes, or empty for any.</param>
+/// <param name="Voucher">The token's id. <paramref name="Requester"/> names who requested the token.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EosToken(
     string Permission,
@@ -32,24 +32,23 @@ public sealed record EosToken(
     string Requester
 )
 {
-    /// <summary>Its paths without symbolic links, as they were at the issue. Empty in older tokens.</summary>
+    /// <summary>The paths with symbolic links resolved at the time of issue. Empty in older tokens.</summary>
     internal ImmutableArray<string> RealPaths { get; init; } = [];
 
-    /// <summary>Of a token that root has issued for the directory of a user: that user.</summary>
+    /// <summary>The owner of the directory, if root issued the token for a user's directory.</summary>
     internal Owner? DirectoryOwner { get; init; }
 
-    /// <summary>The ids of the credentials that it was derived from, and its own. Empty in older tokens.</summary>
+    /// <summary>The ids of this token and of the credentials it was derived from. Empty in older tokens.</summary>
     internal string Lineage { get; init; } = "";
 }
 
-/// <summary>A token that was opened, genuine in every respect, or why it is ignored.</summary>
+/// <summary>The result of verifying a token: the valid token, or the reason for rejecting it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
 
 /// <summary>
-/// Tokens as text: `zteos64:` and, in base64url, deflated bytes: the token in protobuf's wire format and HMAC-SHA256 of
-/// that. Answers to what is none: EINVAL not readable, EPERM a bad signature, EACCES another generation or none
-/// allowed, EKEYEXPIRED.
+/// Signs and verifies tokens: <c>zteos64:</c> plus the deflated protobuf and its HMAC-SHA256 in base64url. Errors are
+/// EINVAL (malformed), EPERM (bad signature), EACCES (wrong generation or tokens disabled) and EKEYEXPIRED.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedToken
@@ -119,8 +118,8 @@ public static class SignedToken
         return Prefix + Base64Url.EncodeToString(packed.GetBuffer().AsSpan(0, (int)packed.Length));
     }
 
-    /// <summary>What a text says, if it is genuine and counts now.</summary>
-    /// <param name="generation">Of the instance; 0: tokens are switched off.</param>
+    /// <summary>Decodes a token and verifies its signature, generation and expiry.</summary>
+    /// <param name="generation">The token generation of the instance, or 0 if tokens are disabled.</param>
     public static TokenCheck Open(string text, ReadOnlySpan<byte> key, ulong generation, Instant now)
     {
         if (Read(text) is not { } read)
@@ -138,10 +137,10 @@ public static class SignedToken
         return token.Expires <= now ? No(Errno.KeyExpired, "the token has expired") : new TokenCheck(token, null);
     }
 
-    /// <summary>What a text says, genuine or not; null if it can't be decoded.</summary>
+    /// <summary>Decodes a token without verifying it. Returns null if the text is malformed.</summary>
     public static EosToken? Peek(string text) => Read(text)?.Token;
 
-    /// <summary>Whether it may be used from there.</summary>
+    /// <summary>Checks whether the token's origins allow the specified host, name and protocol.</summary>
     public static bool ComesFrom(EosToken token, string host, string name, string protocol) =>
         token.Origins.IsEmpty
         || token.Origins.Any(origin =>
@@ -151,7 +150,7 @@ public static class SignedToken
             && Fits(protocols, protocol)
         );
 
-    /// <summary>Whether a text is an origin: three expressions that can be read.</summary>
+    /// <summary>Checks whether the text is a valid origin: three regular expressions separated by '#'.</summary>
     public static bool IsOrigin(string text) =>
         text.Split('#') is { Length: 3 } parts && parts.All(p => Try(p, "") is not null);
 
@@ -185,7 +184,7 @@ public static class SignedToken
 
     private static bool Fits(string expression, string text) => Try(expression, text) == true;
 
-    /// <summary>Null: it is no expression, or one that takes too long.</summary>
+    /// <summary>Matches the whole text. Returns null if the expression is invalid or the match times out.</summary>
     private static bool? Try(string expression, string text)
     {
         try

@@ -4,13 +4,13 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>
-/// The properties that a file gets with the commit of its upload. Nodes accept them from format 5 on.
-/// </summary>
-/// <param name="Owner">Null: that of any new file. Only root names one.</param>
-/// <param name="Mode">With the set-ID bits.</param>
-/// <param name="Attributes">`user.*`, the whole POSIX ACL, and what describes an S3 object. Those of the file that is
-/// replaced go.</param>
+/// <summary>The metadata that is applied to a file when its upload commits. Requires format 5.</summary>
+/// <param name="Owner">The owner, or null for the default. Only root may specify an owner.</param>
+/// <param name="Mode">The permission bits, including the set-ID bits.</param>
+/// <param name="Attributes">
+/// The <c>user.*</c> attributes, the full POSIX ACL and the S3 object metadata. The corresponding attributes of a
+/// replaced file are removed.
+/// </param>
 internal sealed record FileImport(
     Owner? Owner,
     uint Mode,
@@ -18,12 +18,10 @@ internal sealed record FileImport(
     ImmutableSortedDictionary<string, string> Attributes
 )
 {
-    /// <summary>
-    /// The key of the original, if a mirror copies the file. It may then set all mirrored attributes.
-    /// </summary>
+    /// <summary>The original's key if a mirror copies the file, which allows all mirrored attributes.</summary>
     public string MirrorKey { get; init; } = "";
 
-    /// <summary>The directory that a mirror means. Its path may have become another's.</summary>
+    /// <summary>The id of the mirror's target directory, in case its path now leads to another one.</summary>
     public DirectoryId Directory { get; init; }
 
     public static readonly Shape<FileImport> Codec = new(
@@ -45,7 +43,7 @@ internal sealed record FileImport(
         }
     );
 
-    /// <summary>Whether a directory's rules would open such a file to more users than its own.</summary>
+    /// <summary>Checks whether a directory's permissions would expose the file more than its own do.</summary>
     public static bool NeedsOwnMode(uint mode, IReadOnlyDictionary<string, string> attributes) =>
         (mode & (uint)UnixFileMode.OtherRead) == 0 || attributes.ContainsKey(PosixAcl.AccessKey);
 }

@@ -19,36 +19,36 @@ public readonly record struct Times(Instant Changed, Instant Modified, Instant B
 /// <summary>Describes a file's data: its size, checksum, layout and locations.</summary>
 public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, ImmutableArray<FsId> Locations)
 {
-    /// <summary>The file is erasure-coded, and has fewer stripes than it should.</summary>
+    /// <summary>Whether the file is erasure-coded and has fewer stripes than its layout requires.</summary>
     public bool LacksStripes => Layout.IsCoded && !Locations.IsEmpty && Locations.Length < Layout.Stripes;
 
-    /// <summary>It was written with fewer replicas than its layout has, and has not had them all since.</summary>
+    /// <summary>Whether the file was written with too few replicas and has never had all of them since.</summary>
     internal bool AwaitsReplicas { get; init; } =
         !Layout.IsCoded && Locations.Length > 1 && Locations.Length < Layout.Stripes;
 
-    /// <summary>Stripes or replicas are missing that are made without anybody asking.</summary>
+    /// <summary>Whether the file lacks stripes or replicas that Eos creates automatically.</summary>
     internal bool IsIncomplete =>
         LacksStripes || (AwaitsReplicas && !Locations.IsEmpty && Locations.Length < Layout.Stripes);
 
-    /// <summary>The file has bytes, and more or fewer places than its layout.</summary>
+    /// <summary>Whether the file needs locations but has more or fewer than its layout requires.</summary>
     internal bool IsIrregular => Locations.Length != Layout.Stripes && !NeedsNoPlace;
 
-    /// <summary>It has lost its last place while a tape had its bytes.</summary>
+    /// <summary>Whether the file's last location was removed while the file had a copy on tape.</summary>
     internal bool IsEvicted { get; init; }
 
-    /// <summary>Copies that were ordered to be deleted. It fences attachments whose bytes may be gone.</summary>
+    /// <summary>The number of replica deletions ordered. Prevents attaching a replica that may be deleted.</summary>
     internal uint Drops { get; init; }
 
     internal bool NeedsNoPlace => Locations.IsEmpty && (Size == 0 || IsEvicted);
 
-    /// <summary>How often they were changed since the file was uploaded.</summary>
+    /// <summary>The number of in-place updates since the file was uploaded.</summary>
     public uint Generation { get; init; }
 }
 
 /// <summary>
 /// Holds all metadata of a file except its name. <paramref name="Mode"/> contains only the permission bits (07777).
 /// </summary>
-/// <param name="Open">The open that wrote the contents.</param>
+/// <param name="Open">The id of the open operation that wrote the contents.</param>
 public sealed record FileRecord(
     FileId Id,
     OpenId Open,
@@ -60,24 +60,23 @@ public sealed record FileRecord(
 )
 {
     /// <summary>
-    /// Where a symbolic link points, as it was written; empty: this is no link. A link has no bytes and no replicas.
+    /// The target of a symbolic link, as written, or empty if the file is not a link. A link has no data and no
+    /// replicas.
     /// </summary>
     public string Link { get; init; } = "";
 
-    /// <summary>
-    /// When the bytes were last read, as exactly as the space wants to know; the epoch: that was never written down.
-    /// </summary>
+    /// <summary>The last read time, at the space's configured resolution, or the epoch if never recorded.</summary>
     public Instant Accessed { get; init; }
 
     public bool IsLink => Link.Length > 0;
 
-    /// <summary>The link is one of several names of the hidden file that it points to.</summary>
+    /// <summary>Whether this link is a hard link: one of several names of the hidden file it points to.</summary>
     internal bool IsHardLink { get; init; }
 
-    /// <summary>The first of the files that a mount has stored in each other's place; 0: this one is.</summary>
+    /// <summary>The id of the original file if a mount has replaced it by rewriting; otherwise 0.</summary>
     internal FileId Origin { get; init; }
 
-    /// <summary>The number that stays when a mount writes the file again.</summary>
+    /// <summary>The inode number, which stays the same when a mount rewrites the file.</summary>
     internal ulong Inode => Origin == default ? Id.Value : Origin.Value;
 
     internal SpecialFile Special { get; init; }
@@ -94,7 +93,7 @@ public sealed record FileRecord(
     /// <inheritdoc cref="MirrorKeys"/>
     internal string Mirrored { get; init; } = "";
 
-    /// <summary>Null: no mount has it open.</summary>
+    /// <summary>The state of the mounts that have the file open, or null if there are none.</summary>
     internal OpenState? Opened { get; init; }
 
     public FileRecord ChangedAt(Instant now) => this with { Times = Times.ChangedAt(now) };
@@ -119,8 +118,8 @@ public sealed record FileRecord(
     }
 }
 
-/// <summary>What an empty file is on a mount: a pipe, a socket or a device.</summary>
-/// <param name="Type">The bits of `S_IFMT`; 0: an ordinary file.</param>
+/// <summary>Marks an empty file as a pipe, socket or device for mounts.</summary>
+/// <param name="Type">The <c>S_IFMT</c> bits, or 0 for a regular file.</param>
 internal readonly record struct SpecialFile(uint Type, uint Device);
 
 /// <summary>
@@ -138,25 +137,25 @@ public sealed record DirectoryRecord(
 {
     private Derived _derived;
 
-    /// <summary>What lies below is accounted here and no further up.</summary>
+    /// <summary>Whether usage below this directory is accounted here and not to a higher quota node.</summary>
     public bool IsQuotaNode { get; init; }
 
     /// <inheritdoc cref="Api.SetIds"/>
     internal uint SetIds { get; init; }
 
-    /// <summary>The time of access that a mount has given it; the epoch: none.</summary>
+    /// <summary>The access time that a mount has set, or the epoch if none was set.</summary>
     internal Instant Accessed { get; init; }
 
-    /// <summary>The top of the tree whose feed gets its changes; 0: it lies in none.</summary>
+    /// <summary>The root of the tree whose change feed covers this directory, or 0 if there is none.</summary>
     internal DirectoryId Tree { get; init; }
 
     /// <inheritdoc cref="MirrorKeys"/>
     internal string Mirrored { get; init; } = "";
 
-    /// <summary>About what its attributes take in memory.</summary>
+    /// <summary>The approximate memory size of the attributes, in bytes.</summary>
     public long Bytes => Attributes.Sum(a => 100L + (2 * (a.Key.Length + a.Value.Length)));
 
-    /// <summary>What is read from its attributes again and again, made once.</summary>
+    /// <summary>Returns a value computed from the attributes, and caches it for later calls.</summary>
     public T Derive<T>(Func<ImmutableSortedDictionary<string, string>, T> make)
         where T : class => _derived.GetOrCreate(Attributes, make);
 
@@ -165,23 +164,23 @@ public sealed record DirectoryRecord(
     public DirectoryRecord ModifiedAt(Instant now) => this with { Times = Times.ModifiedAt(now) };
 }
 
-/// <summary>Sums over the entries of one directory.</summary>
+/// <summary>The totals over the direct entries of one directory.</summary>
 public readonly record struct DirectoryCounts(ulong Files, ulong Directories, ulong Bytes);
 
-/// <summary>What lies in a whole tree, its top not counted.</summary>
-/// <param name="Bytes">Sum of the sizes of all files.</param>
-/// <param name="Modified">The newest change that was passed up.</param>
+/// <summary>The totals of a directory tree, excluding its root.</summary>
+/// <param name="Bytes">The total size of all files.</param>
+/// <param name="Modified">The time of the latest change that has propagated up the tree.</param>
 public readonly record struct TreeCounts(ulong Files, ulong Directories, ulong Bytes, Instant Modified);
 
-/// <summary>What is said of a place. Append only.</summary>
+/// <summary>A change to the recorded locations of a file. New values may only be appended.</summary>
 public enum PlaceTag
 {
-    /// <summary>It has a replica from now on.</summary>
+    /// <summary>Records that the filesystem holds a replica.</summary>
     Add = 1,
 
-    /// <summary>It is forgotten, also among those that wait to be deleted.</summary>
+    /// <summary>Removes the filesystem from the locations, including those that await deletion.</summary>
     Remove = 2,
 
-    /// <summary>Its replica is to be deleted.</summary>
+    /// <summary>Schedules the replica on the filesystem for deletion.</summary>
     Unlink = 3,
 }

@@ -7,63 +7,63 @@ namespace Eos.Fst;
 /// <summary>Defines what clients see of filesystems: the names used by data ports, and the reported state.</summary>
 public static partial class FstProtocol
 {
-    /// <summary>Query key of the capability in data URLs: `http://host:port/eos/dev/x?cap=…`.</summary>
+    /// <summary>The query key of the capability in data URLs: <c>http://host:port/eos/dev/x?cap=…</c>.</summary>
     public const string CapabilityQuery = "cap";
 
-    /// <summary>Header of an HTTP refusal: the errno as a decimal number; the body is the text.</summary>
+    /// <summary>The error response header that holds the decimal errno. The body holds the message.</summary>
     public const string ErrnoHeader = "X-Eos-Errno";
 
-    /// <summary>
-    /// Header of an HTTP refusal: the filesystem that could not do its part, if it is not the one that answers.
-    /// </summary>
+    /// <summary>The error response header that names the failed filesystem, if it is not the responder.</summary>
     public const string FailedHeader = "X-Eos-Failed-Filesystem";
 
-    /// <summary>Header of a stored replica: its bytes.</summary>
+    /// <summary>The header that holds the size of a stored replica, in bytes.</summary>
     public const string SizeHeader = "X-Eos-Size";
 
-    /// <summary>Header of a stripe: its index.</summary>
+    /// <summary>The header that holds the index of a stripe.</summary>
     public const string StripeHeader = "X-Eos-Stripe";
 
-    /// <summary>Answers HEAD of bytes in a pack: its path below the filesystem, `@`, and their offset.</summary>
+    /// <summary>The HEAD response header that locates a pack item: relative pack path, '@' and offset.</summary>
     internal const string ItemHeader = "X-Eos-Item";
 
     /// <summary>
-    /// Query key between data servers: which of the capability's places is meant. Without it a write means the head.
+    /// The server-to-server query key that selects one of the capability's locations. Without the key, a write goes to
+    /// the head server.
     /// </summary>
     public const string ChainQuery = "eos.chain";
 
-    /// <summary>Query key between data servers: the modification time that all replicas get, in nanoseconds.</summary>
+    /// <summary>The server-to-server query key for the modification time of all replicas, in nanoseconds.</summary>
     public const string ModifiedQuery = "eos.modified";
 
-    /// <summary>Query key between data servers: `keep` or `drop` what the place holds of the open.</summary>
+    /// <summary>The server-to-server query key to <c>keep</c> or <c>drop</c> the data written by an open.</summary>
     public const string SettleQuery = "eos.settle";
 
-    /// <summary>Query key of a HEAD: the length that was answered to the file's open writers is wanted.</summary>
+    /// <summary>The HEAD query key that requests the file length acknowledged to open writers.</summary>
     internal const string AnsweredQuery = "eos.answered";
 
-    /// <summary>The capability by which the client holds a file that it has just created.</summary>
+    /// <summary>The header with the capability that a client uses as the handle of a newly created file.</summary>
     internal const string HandleHeader = "X-Eos-Handle";
 
-    /// <summary>What the bytes of a replica overrule. Append only.</summary>
+    /// <summary>The metadata to correct from a replica's actual data. New values may only be appended.</summary>
     [Flags]
     public enum Correction
     {
         None = 0,
 
-        /// <summary>The checksum that the namespace has.</summary>
+        /// <summary>The checksum in the namespace.</summary>
         Checksum = 1,
 
-        /// <summary>The size that the namespace has.</summary>
+        /// <summary>The size in the namespace.</summary>
         Size = 2,
 
-        /// <summary>The record beside the bytes.</summary>
+        /// <summary>The replica's record that is stored on disk next to the data.</summary>
         Record = 4,
     }
 
     /// <summary>
-    /// A filesystem's whole state; a later sequence number of the same or a later incarnation replaces it.
+    /// The full state of a filesystem. A report with a higher sequence number in the same incarnation, or from a later
+    /// incarnation, supersedes it.
     /// </summary>
-    /// <param name="Incarnation">Grows with each start of the FST (the moment of its start in nanoseconds).</param>
+    /// <param name="Incarnation">The start time of the FST in nanoseconds, which grows with each start.</param>
     public sealed record FsReport(
         FsIdentity Identity,
         ConfigStatus Status,
@@ -77,17 +77,17 @@ public static partial class FstProtocol
     {
         public FsSystem System { get; init; } = FsSystem.None;
 
-        /// <summary>Some replicas that are gone, and that the filesystem could not make again by itself.</summary>
+        /// <summary>Some of the files whose replicas are missing and that the filesystem could not repair.</summary>
         internal ImmutableArray<FileId> Missing { get; init; } = [];
 
-        /// <summary>The same of damaged ones.</summary>
+        /// <summary>Some of the files whose replicas are damaged and that the filesystem could not repair.</summary>
         internal ImmutableArray<FileId> Broken { get; init; } = [];
     }
 
-    /// <summary>The process that serves a filesystem, and its machine.</summary>
-    /// <param name="Virtual">Bytes of memory, with what is only reserved.</param>
-    /// <param name="Started">When the process started.</param>
-    /// <param name="Uptime">Of the machine.</param>
+    /// <summary>Describes the process that serves a filesystem, and its machine.</summary>
+    /// <param name="Virtual">The virtual memory size in bytes, including reserved memory.</param>
+    /// <param name="Started">The start time of the process.</param>
+    /// <param name="Uptime">The uptime of the machine.</param>
     public sealed record FsSystem(
         ulong Virtual,
         ulong Resident,
@@ -118,31 +118,29 @@ public static partial class FstProtocol
         string Geotag
     )
     {
-        /// <summary>The data port of `root://`; 0: there is none.</summary>
+        /// <summary>The data port for <c>root://</c>, or 0 if there is none.</summary>
         public int RootPort { get; init; }
 
-        /// <summary>The data port moves contents by TLS only.</summary>
+        /// <summary>Whether the data port transfers file contents only over TLS.</summary>
         internal bool IsEncrypted { get; init; }
 
-        /// <summary>The name of its node: where the data port is reached.</summary>
+        /// <summary>The name of the filesystem's node: the host and port of its data port.</summary>
         public string Node => $"{Host}:{Port.ToString(CultureInfo.InvariantCulture)}";
     }
 
     public sealed record FsHealth(BootStatus Boot, Errno Error, string Text)
     {
-        /// <summary>The order to look for what earlier runs left has come.</summary>
+        /// <summary>Whether the filesystem has been ordered to sweep for files left by earlier runs.</summary>
         public bool Swept { get; init; }
 
-        /// <summary>The disk may have lost copies, and is being compared with the namespace.</summary>
+        /// <summary>Whether the disk may have lost copies and is being compared with the namespace.</summary>
         internal bool IsComparing { get; init; }
 
-        /// <summary>The sweep for what earlier runs left has not finished.</summary>
+        /// <summary>Whether the sweep for files left by earlier runs has not finished yet.</summary>
         internal bool IsSweeping { get; init; }
     }
 
-    /// <summary>
-    /// Bytes and inodes as the operating system counts them; <paramref name="Replicas"/>: files that the FST holds.
-    /// </summary>
+    /// <summary>The space and inode usage as the OS reports it, and the number of replicas on the FST.</summary>
     public sealed record FsUsage(
         ulong Capacity,
         ulong Free,
@@ -152,31 +150,31 @@ public static partial class FstProtocol
         ulong Replicas
     )
     {
-        /// <summary>What was found wrong since the server started.</summary>
+        /// <summary>The replica faults found since the server started.</summary>
         public FsFaults Faults { get; init; }
 
-        /// <summary>Replicas whose blocks have no checksums yet, because an earlier version stored them.</summary>
+        /// <summary>The number of replicas that lack block checksums because an older release stored them.</summary>
         public ulong Unsummed { get; init; }
 
-        /// <summary>Used bytes of packs that belong to no file.</summary>
+        /// <summary>The number of used bytes in packs that belong to no file.</summary>
         internal ulong Dead { get; init; }
 
         public ulong Used => Capacity - Math.Min(Free, Capacity);
     }
 
-    /// <summary>Replicas that were found missing or broken, and those that were made again or deleted.</summary>
+    /// <summary>Counts the replicas found missing or damaged, and those since restored or deleted.</summary>
     public readonly record struct FsFaults(ulong Missing, ulong Broken, ulong Restored)
     {
-        /// <summary>Found and not made good.</summary>
+        /// <summary>The number of faults that were found and are not resolved yet.</summary>
         public ulong Open => Missing + Broken > Restored ? Missing + Broken - Restored : 0;
     }
 
-    /// <summary>Load 0 to 1, rates in MB/s over the last report interval, streams open now.</summary>
+    /// <summary>The disk load (0 to 1), the rates in MB/s since the last report, and the open streams.</summary>
     public sealed record FsLoad(double Disk, double ReadRate, double WriteRate, uint OpenForRead, uint OpenForWrite)
     {
         public static readonly FsLoad Idle = new(0, 0, 0, 0, 0);
 
-        /// <summary>When the oldest of the open streams began; null: there is none.</summary>
+        /// <summary>The start time of the oldest open stream, or null if there is none.</summary>
         internal Instant? OldestTransfer { get; init; }
     }
 

@@ -6,29 +6,26 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>What is asked of a gateway about files that are open, and its bytes.</summary>
+/// <summary>Defines and serializes the gateway requests about open files.</summary>
 internal static class HandleProtocol
 {
-    /// <summary>A data server asks in the name of the holder of an open file.</summary>
+    /// <summary>A request that a data server sends on behalf of the client that has a file open.</summary>
     public interface IForHolder : IRequest
     {
-        /// <summary>By which the file was opened. It may have expired.</summary>
+        /// <summary>The capability with which the file was opened. It may have expired.</summary>
         string Capability { get; }
     }
 
-    /// <summary>Wants the newest generation. Answered <see cref="Redirect"/>; ENOENT: the file is gone.</summary>
-    /// <param name="Modified">Of the changes that are to be committed; null: the file is only to be read.</param>
-    /// <param name="NewSize">Of the file that is stored whole if that number has none; null: none is.</param>
+    /// <summary>Reopens a file at its latest generation. Returns <see cref="Redirect"/>, or ENOENT.</summary>
+    /// <param name="Modified">The modification time of the changes to commit, or null to only read.</param>
+    /// <param name="NewSize">The size of the new file to upload if the id does not exist, or null.</param>
     public sealed record Reopen(Head Head, string Capability, FileId File, Instant? Modified, ulong? NewSize)
         : IForHolder
     {
-        /// <summary>
-        /// The client is gone since then, and its changes are not to undo what others have done: EEXIST. Null: it is
-        /// there.
-        /// </summary>
+        /// <summary>When the client disconnected, or null. Later writes by others then cause EEXIST.</summary>
         public Instant? GoneSince { get; init; }
 
-        /// <summary>A whole file goes to the filesystems of the open, which find room as its draft shrinks.</summary>
+        /// <summary>Whether a whole-file upload uses the open's filesystems, reusing the draft's space.</summary>
         public bool IsInPlace { get; init; }
 
         string IRequest.Command => "Reopen";
@@ -37,8 +34,8 @@ internal static class HandleProtocol
     }
 
     /// <summary>
-    /// The file is still open. The directory keeps the open of a transfer; of a draft it notes where the answered
-    /// length is known. Answered <see cref="Done"/>; EPERM: the holder may commit no more.
+    /// Reports that a file is still open. The directory extends a transfer's open, or records which filesystem has a
+    /// draft's acknowledged length. Returns <see cref="Done"/>, or EPERM if the client may no longer commit.
     /// </summary>
     public sealed record Renew(Head Head, string Capability, FileId File) : IForHolder, ILook
     {
@@ -47,10 +44,10 @@ internal static class HandleProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("fid", File.ToString())];
     }
 
-    /// <summary>The holder himself asks for his file, whatever its name is. Answered <see cref="Redirect"/>.</summary>
+    /// <summary>A client's request for a file it has open, under any name. Returns <see cref="Redirect"/>.</summary>
     public interface IByHolder : IRequest
     {
-        /// <summary>By which the file was opened. It may have expired.</summary>
+        /// <summary>The capability with which the file was opened. It may have expired.</summary>
         string Capability { get; }
     }
 
@@ -61,7 +58,7 @@ internal static class HandleProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
 
-    /// <param name="Excluded">Replicas not to be sent to.</param>
+    /// <param name="Excluded">The replicas to avoid.</param>
     public sealed record ReadHeld(Head Head, string Capability, ImmutableArray<FsId> Excluded) : IByHolder, ILook
     {
         string IRequest.Command => "OpenRead";

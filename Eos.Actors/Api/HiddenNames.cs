@@ -12,17 +12,17 @@ namespace Eos.Api;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HiddenNames
 {
-    /// <summary>How many versions stay where as many stay as come.</summary>
+    /// <summary>The version limit that keeps all versions.</summary>
     public const int AllVersions = int.MaxValue;
 
     private const string Versions = ".sys.v#.";
     internal const string Atomic = ".sys.a#.";
     private const string Shared = ".sys.h#.";
 
-    /// <summary>The directory that has the versions of a file of this name.</summary>
+    /// <summary>Returns the name of the version directory of a file.</summary>
     public static string VersionsOf(string file) => Versions + file;
 
-    /// <summary>The file whose versions a directory of this name has; null: it is no such directory.</summary>
+    /// <summary>Returns the file name that a version directory belongs to, or null for other names.</summary>
     public static string? FileOf(string name) => IsVersions(name) ? name[Versions.Length..] : null;
 
     public static bool IsVersions(string name) =>
@@ -31,24 +31,22 @@ public static class HiddenNames
     public static bool IsAtomic(string name) =>
         name.Length > Atomic.Length && name.StartsWith(Atomic, StringComparison.Ordinal);
 
-    /// <summary>Whether it names a version, a marker or the like, which a copy of a tree leaves out.</summary>
+    /// <summary>Checks whether the name is a version, marker or similar entry that tree copies skip.</summary>
     public static bool IsInternal(string name) => !EntryRoles.OfName(name).IsCurrent();
 
-    /// <summary>What a file is called while it has several names, which are links to it.</summary>
+    /// <summary>Returns the hidden name under which a file with several hard links is stored.</summary>
     internal static string SharedOf(FileRecord file) => Shared + new FileId(file.Inode);
 
     internal static bool IsShared(string name) => name.StartsWith(Shared, StringComparison.Ordinal);
 
-    /// <summary>The directory that has the parts of an upload of a file, until all are there.</summary>
+    /// <summary>Returns the name of the directory that holds the parts of an unfinished upload.</summary>
     internal static string PartsOf(string file, string upload) => $"{Atomic}{file}.{upload}";
 
-    /// <summary>What a version of these bytes is called: when they were last changed, and their file.</summary>
+    /// <summary>Returns the name for a version of the file, made of its change time and id.</summary>
     public static string VersionOf(FileRecord file) =>
         string.Create(CultureInfo.InvariantCulture, $"{file.Times.Changed.Seconds}.{file.Id}");
 
-    /// <summary>
-    /// When a version was last changed before it became one; null: the name is not that of a version.
-    /// </summary>
+    /// <summary>Returns the change time in a version's name, in seconds, or null for other names.</summary>
     public static long? SecondsOf(string version)
     {
         var dot = version.IndexOf('.');

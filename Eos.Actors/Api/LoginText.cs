@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Eos.Api;
 
-/// <summary>The credential of `eos login` as text: `login.ID.SECRET`. It is sent where a token is.</summary>
+/// <summary>Formats the <c>eos login</c> credential, <c>login.ID.SECRET</c>, which is sent as a token.</summary>
 internal static class LoginText
 {
     private const string Prefix = "login.";
@@ -12,6 +12,6 @@ internal static class LoginText
 
     public static bool IsOne(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Empty: the text is no login.</summary>
+    /// <summary>Returns the id in a login credential, or an empty string if the text is not one.</summary>
     public static string IdOf(string text) => IsOne(text) && text.Split('.') is [_, var id, _] ? id : "";
 }

@@ -4,8 +4,8 @@ using System.Text;
 namespace Eos.Api;
 
 /// <summary>
-/// Passwords as text: `eos-ID-SECRET`. The client makes one, and the instance gets its id and digest. The secret has
-/// 160 random bits, so a plain digest protects it.
+/// Creates and verifies passwords of the form <c>eos-ID-SECRET</c>. The client generates the password and sends the
+/// instance only its id and digest. The secret has 160 random bits, so a plain digest is sufficient.
 /// </summary>
 internal static class Passwords
 {
@@ -15,7 +15,7 @@ internal static class Passwords
     public static string Create() =>
         $"{Prefix}{RandomNumberGenerator.GetHexString(IdLength, true)}-{RandomNumberGenerator.GetHexString(40, true)}";
 
-    /// <summary>Empty: it is no password of this form.</summary>
+    /// <summary>Returns the id in a password, or an empty string if the password has another form.</summary>
     public static string IdOf(string password) => password.Split('-') is [_, var id, _] ? id : "";
 
     public static bool HasDigest(string secret, string digest) =>

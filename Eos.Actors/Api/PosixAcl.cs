@@ -4,9 +4,9 @@ using System.Globalization;
 namespace Eos.Api;
 
 /// <summary>One entry of a POSIX ACL.</summary>
-/// <param name="Tag">`u`, `g`, `m` or `o`.</param>
-/// <param name="Id">Null: the owner, the owning group, the mask or the others.</param>
-/// <param name="Bits">4 reads, 2 writes, 1 executes or enters.</param>
+/// <param name="Tag">The entry type: <c>u</c>, <c>g</c>, <c>m</c> or <c>o</c>.</param>
+/// <param name="Id">The uid or gid, or null for the owner, owning group, mask and others.</param>
+/// <param name="Bits">The permissions: 4 for read, 2 for write, and 1 for execute or search.</param>
 internal readonly record struct PosixAclEntry(char Tag, uint? Id, uint Bits)
 {
     public override string ToString() => $"{Tag}:{Id}:{Letter(4, 'r')}{Letter(2, 'w')}{Letter(1, 'x')}";
@@ -15,8 +15,8 @@ internal readonly record struct PosixAclEntry(char Tag, uint? Id, uint Bits)
 }
 
 /// <summary>
-/// A POSIX ACL in the short text form of `setfacl`, with numeric ids. Of an access ACL only the named entries and the
-/// owning group's are stored. Owner, mask and others are the bits of the mode, so `chmod` changes them.
+/// A POSIX ACL in the short text form of <c>setfacl</c>, with numeric ids. An access ACL stores only the named entries
+/// and the owning group. The owner, mask and others entries are the mode bits, so <c>chmod</c> changes them.
 /// </summary>
 internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
 {
@@ -27,16 +27,16 @@ internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
 
     private const string Order = "ugmo";
 
-    /// <summary>It says more than a mode can.</summary>
+    /// <summary>Whether the ACL has entries that mode bits cannot express.</summary>
     public bool IsExtended => Entries.Any(entry => entry.Id is not null || entry.Tag == 'm');
 
-    /// <summary>It has the entries of owner, owning group and others.</summary>
+    /// <summary>Whether the ACL has the entries for the owner, the owning group and others.</summary>
     public bool IsComplete => "ugo".All(tag => Find(tag) is not null);
 
-    /// <summary>What is stored beside the mode.</summary>
+    /// <summary>The text of the entries that are stored in addition to the mode.</summary>
     public string StoredText => string.Join(',', Entries.Where(entry => entry.Id is not null || entry.Tag == 'g'));
 
-    /// <summary>The permission bits of a complete ACL. Without a mask, all that its group class has.</summary>
+    /// <summary>The mode of a complete ACL. Without a mask, the group bits combine the whole group class.</summary>
     public uint Mode =>
         (Find('u')!.Value << 6)
         | (
@@ -51,7 +51,7 @@ internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
 
     public static bool IsKey(string key) => key is AccessKey or DefaultKey;
 
-    /// <summary>Null: an entry is malformed or there twice, or there are too many.</summary>
+    /// <summary>Parses an ACL. Returns null if an entry is malformed or repeated, or there are too many.</summary>
     public static PosixAcl? Parse(string text)
     {
         var entries = text.Split(',').Select(ParseEntry).ToList();
@@ -66,11 +66,11 @@ internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
     public static PosixAcl Of(IEnumerable<PosixAclEntry> entries) =>
         new([.. entries.OrderBy(entry => Order.IndexOf(entry.Tag)).ThenBy(entry => entry.Id)]);
 
-    /// <summary>The whole access ACL of an entry. Null: it has none but its mode.</summary>
+    /// <summary>Returns the full access ACL of a file or directory, or null if it has only a mode.</summary>
     public static PosixAcl? Of(IReadOnlyDictionary<string, string> attributes, uint mode) =>
         attributes.TryGetValue(AccessKey, out var text) ? Parse(text)?.WithMode(mode) : null;
 
-    /// <summary>Takes the entries that it lacks from a mode.</summary>
+    /// <summary>Returns a copy of the ACL with the missing entries filled in from a mode.</summary>
     public PosixAcl WithMode(uint mode)
     {
         PosixAclEntry[] bits =
@@ -85,7 +85,7 @@ internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
         );
     }
 
-    /// <summary>The bits of an entry without an id. Null: there is none.</summary>
+    /// <summary>Returns the permissions of the unnamed entry with the tag, or null if there is none.</summary>
     public uint? Find(char tag) =>
         Entries.Where(one => one.Tag == tag && one.Id is null).Select(one => (uint?)one.Bits).FirstOrDefault();
 

@@ -3,7 +3,7 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>Locks of `fcntl`, and those of `flock`, which know nothing of each other. Append only.</summary>
+/// <summary>The <c>fcntl</c> and <c>flock</c> lock types, which do not interact. Only append new values.</summary>
 internal enum LockKind
 {
     Read = 0,
@@ -12,7 +12,7 @@ internal enum LockKind
     Exclusive = 3,
 }
 
-/// <summary>A lock on the bytes from the first to the last, both included.</summary>
+/// <summary>A lock on an inclusive byte range.</summary>
 internal sealed record RangeLock(LockKind Kind, long First, long Last)
 {
     public static readonly Shape<RangeLock> Codec = new(
@@ -32,16 +32,16 @@ internal sealed record RangeLock(LockKind Kind, long First, long Last)
 
     public bool Overlaps(RangeLock other) => IsOfFlock == other.IsOfFlock && First <= other.Last && other.First <= Last;
 
-    /// <summary>Whether two owners can't have both.</summary>
+    /// <summary>Checks whether the two locks conflict when they have different owners.</summary>
     public bool Excludes(RangeLock other) => Overlaps(other) && (IsAlone || other.IsAlone);
 }
 
-/// <summary>All locks that the programs of one mount have on one file.</summary>
-/// <param name="Mount">A random number of the mount.</param>
-/// <param name="IsRenewal">The mount has locks on the file already: ETIMEDOUT if they are lost.</param>
+/// <summary>All locks that the programs on one mount hold on one file.</summary>
+/// <param name="Mount">The random id of the mount.</param>
+/// <param name="IsRenewal">Whether the mount already holds locks on the file. ETIMEDOUT if they were lost.</param>
 internal sealed record LockClaim(ulong Mount, ImmutableArray<RangeLock> Locks, bool IsRenewal)
 {
-    /// <summary>After this time without a new claim, other mounts may take the locks.</summary>
+    /// <summary>The time after which other mounts may take the locks, unless the claim is renewed.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
 
     public static readonly Shape<LockClaim> Codec = new(

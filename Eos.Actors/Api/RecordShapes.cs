@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>The shapes of records of files and directories, used by messages, events and snapshots.</summary>
+/// <summary>The codecs of file and directory records, used by messages, events and snapshots.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecordShapes
 {

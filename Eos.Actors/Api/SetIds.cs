@@ -1,8 +1,8 @@
 namespace Eos.Api;
 
 /// <summary>
-/// The bits set-user-ID and set-group-ID, which mounts and `chmod g+s` set. They are stored beside the mode, whose same
-/// bits tell whether a directory passes on its attributes.
+/// The set-user-ID and set-group-ID bits, set by mounts and <c>chmod g+s</c>. They are stored separately because the
+/// same bits of the mode control whether a directory's attributes are inherited.
 /// </summary>
 internal static class SetIds
 {
@@ -10,11 +10,9 @@ internal static class SetIds
         Group = 0x400,
         Both = User | Group;
 
-    /// <summary>
-    /// With the bits of a `chmod`: they are all that a directory is to have. Else it keeps set-group-ID.
-    /// </summary>
+    /// <summary>A <c>chmod</c> flag to set exactly these bits. Without it, a directory keeps set-group-ID.</summary>
     public const uint Exact = 1;
 
-    /// <summary>In the mode of a new entry, the bits that a umask has removed lie so far to the left.</summary>
+    /// <summary>The left shift at which a new entry's mode carries the bits that the umask removed.</summary>
     public const int UmaskShift = 16;
 }

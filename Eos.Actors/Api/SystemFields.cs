@@ -5,11 +5,11 @@ using Eos.Fst;
 
 namespace Eos.Api;
 
-/// <summary>EOS's keys of what a process takes of its machine.</summary>
+/// <summary>Formats the resource usage of a process under EOS's keys.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SystemFields
 {
-    /// <summary>None of a node that has not told.</summary>
+    /// <summary>Returns the <c>stat.sys.*</c> values, or none if the node has not reported yet.</summary>
     public static ImmutableArray<KeyValuePair<string, string>> Fields(this FstProtocol.FsSystem system) =>
         system == FstProtocol.FsSystem.None
             ? []

@@ -6,11 +6,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>What is asked of a gateway about workflows and tape, and its bytes.</summary>
+/// <summary>Defines and serializes the gateway requests for workflows and tape.</summary>
 internal static class WorkflowProtocol
 {
-    /// <summary>A data server says that a client has closed a file. Root only. Answered <see cref="Done"/>.</summary>
-    /// <param name="Capability">By which the client has opened it.</param>
+    /// <summary>A data server's report that a client closed a file. Root only. Returns <see cref="Done"/>.</summary>
+    /// <param name="Capability">The capability with which the client opened the file.</param>
     public sealed record FileClosed(Head Head, string Capability, FileId File) : IRequest
     {
         string IRequest.Command => "Close";
@@ -18,18 +18,18 @@ internal static class WorkflowProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("fid", File.ToString())];
     }
 
-    /// <summary>Causes an event of a file. Administrators only. Answered <see cref="Done"/>.</summary>
-    /// <param name="Detail">Of an event of the tape system: the version, or the reason.</param>
+    /// <summary>Raises a workflow event for a file. Administrators only. Returns <see cref="Done"/>.</summary>
+    /// <param name="Detail">The version or the failure reason, for an event of the tape system.</param>
     public sealed record CauseEvent(Head Head, string Path, string Workflow, string Event, string Detail) : IPathRequest
     {
         string IRequest.Command => "Workflow";
     }
 
-    /// <summary>Stages, aborts or evicts. Answered <see cref="Status"/>, as the file is afterwards.</summary>
-    /// <param name="Request">The id of a request to stage.</param>
+    /// <summary>Stages a file, aborts staging or evicts the file. Returns the new <see cref="Status"/>.</summary>
+    /// <param name="Request">The id of the stage request.</param>
     public sealed record Prepare(Head Head, string Path, TapeStep Step, string Request) : IPathRequest
     {
-        /// <summary>The only filesystem to evict from; null: all.</summary>
+        /// <summary>The only filesystem to evict from, or null for all.</summary>
         public FsId? Fs { get; init; }
 
         string IRequest.Command => "Prepare";

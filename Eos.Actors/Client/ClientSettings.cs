@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>Settings of a client: `eos.client` in eos.reference.conf.</summary>
+/// <summary>The client settings, from <c>eos.client</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientSettings
 {
@@ -22,13 +22,13 @@ public sealed record ClientSettings
             Silence = s.Duration("silence"),
         };
 
-    /// <summary>A request without an answer is repeated after this time, then after twice as long, and so on.</summary>
+    /// <summary>The delay before an unanswered request is first retried. It doubles with each retry.</summary>
     public TimeSpan FirstRetry { get; }
 
-    /// <summary>The longest pause between two repetitions.</summary>
+    /// <summary>The max delay between two retries.</summary>
     public TimeSpan LastRetry { get; }
 
-    /// <summary>A node of this machine from which nothing came for so long counts as dead.</summary>
+    /// <summary>The time without any data from a node after which the node is considered dead.</summary>
     public TimeSpan Silence
     {
         get;
@@ -42,7 +42,7 @@ public sealed record ClientSettings
     public TransferSettings Transfer { get; }
 }
 
-/// <summary>Settings of moving bytes: `eos.client.transfer`.</summary>
+/// <summary>The settings for data transfers, from <c>eos.client.transfer</c>.</summary>
 public sealed record TransferSettings
 {
     public TransferSettings(int tries, TimeSpan pause, TimeSpan patience, TimeSpan avoid, long replay)
@@ -62,18 +62,18 @@ public sealed record TransferSettings
     public static TransferSettings From(Settings s) =>
         new(s.Int("tries"), s.Duration("pause"), s.Duration("timeout"), s.Duration("avoid"), s.Bytes("replay"));
 
-    /// <summary>Places that are tried for one file.</summary>
+    /// <summary>The max number of locations that are tried for one file.</summary>
     public int Tries { get; }
 
-    /// <summary>Before the third try, and twice as long before each further one.</summary>
+    /// <summary>The delay before the third attempt. It doubles with each further attempt.</summary>
     public TimeSpan Pause { get; }
 
-    /// <summary>A server that neither takes nor gives a byte for so long counts as dead.</summary>
+    /// <summary>The time without any data sent or received after which a server is considered dead.</summary>
     public TimeSpan Patience { get; }
 
-    /// <summary>For so long a filesystem that failed is not asked for, as long as there are others.</summary>
+    /// <summary>How long a failed filesystem is avoided, provided that others are available.</summary>
     public TimeSpan Avoid { get; }
 
-    /// <summary>So many bytes of a source that can't be set back are remembered, to begin again elsewhere.</summary>
+    /// <summary>The max number of bytes buffered from a non-seekable source for a retry on another server.</summary>
     public long Replay { get; }
 }

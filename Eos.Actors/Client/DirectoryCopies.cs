@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Client;
 
-/// <summary>Makes the directories of a copied tree.</summary>
+/// <summary>Creates the directories of a copied tree.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryCopies
 {
@@ -10,13 +10,13 @@ public static class DirectoryCopies
         GroupBits = 0x38,
         OwnerBits = 0x1c0;
 
-    /// <summary>Whether a directory with this mode is closed to others than its owner and its group.</summary>
+    /// <summary>Checks whether the mode denies listing a directory to users outside its owner and group.</summary>
     /// <param name="mode">The permission bits.</param>
     public static bool IsPrivate(uint mode) => (mode & OthersList) != OthersList;
 
     /// <summary>
-    /// Makes an empty directory that is no more open than its source. The copy of a public one has the mode of its new
-    /// parent. That of a private one keeps the bits of the group only if it has the same group.
+    /// Creates an empty directory that is no more permissive than its source. The copy of a public directory gets the
+    /// mode of its new parent. The copy of a private one keeps the group bits only if it has the same group.
     /// </summary>
     /// <param name="client">The client that acts for the user.</param>
     /// <param name="target">The path of the new directory.</param>

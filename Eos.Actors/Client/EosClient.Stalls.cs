@@ -8,8 +8,8 @@ namespace Eos.Client;
 public sealed partial class EosClient
 {
     /// <summary>
-    /// All replies to a request. While a rule holds the caller up it waits, as long as it was told, and asks again with
-    /// the same operation id.
+    /// Sends a request and returns all replies. After a stall, waits for the specified time and retries with the same
+    /// operation id.
     /// </summary>
     private async IAsyncEnumerable<IReply> HearAsync(
         IRequest request,

@@ -41,7 +41,7 @@ public sealed partial class EosClient
                 cancel
             );
 
-    /// <summary>The same for a client that can't see S3 versions, and so does not mean them.</summary>
+    /// <summary>Removes a tree but keeps S3 versions, for a client whose protocol does not show them.</summary>
     internal Task<TreeDone> RemoveVisibleTreeAsync(string path, Action<TreePart> take, CancellationToken cancel) =>
         ChangeAsync(head => new RemoveTree(head, path) { KeepsHistory = true }, take, cancel);
 
@@ -73,7 +73,7 @@ public sealed partial class EosClient
                 cancel
             );
 
-    /// <summary>A walk that was cut off goes on after its last part.</summary>
+    /// <summary>Runs a tree walk. If the walk is interrupted, resumes it after the last part received.</summary>
     private async Task<TreeDone> WalkAsync(
         Func<Head, string, IRequest> request,
         string after,
@@ -142,7 +142,7 @@ public sealed partial class EosClient
         throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");
     }
 
-    /// <summary>All replies. A time limit counts while nothing is heard, not while the caller works.</summary>
+    /// <summary>Streams all replies. The timeout applies to each wait, not to the caller's processing.</summary>
     private async IAsyncEnumerable<IReply> AskEachAsync(
         Func<Head, IRequest> request,
         [EnumeratorCancellation] CancellationToken cancel

@@ -23,7 +23,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     private readonly bool _ownsConnections = true;
 
-    /// <summary>Shares the connections of the origin, which closes them.</summary>
+    /// <summary>Creates a client that shares the connections of <c>origin</c>, which still owns them.</summary>
     private EosClient(EosClient origin, IGatewayLink link, Claim claim, TimeSpan? timeout)
         : this(link, claim, timeout)
     {
@@ -37,9 +37,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         Verify = origin.Verify;
     }
 
-    /// <summary>
-    /// Creates a client of an instance in other processes. It connects in the background, and again after failures.
-    /// </summary>
+    /// <summary>Creates a client for a remote instance. It connects and reconnects in the background.</summary>
     /// <param name="options">The endpoints and credentials.</param>
     /// <exception cref="ArgumentException">The options are incomplete or contradictory.</exception>
     public static EosClient Connect(EosClientOptions options)
@@ -54,12 +52,12 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal IGatewayLink Link => link;
 
     /// <summary>
-    /// Gets or sets a callback that is told why a successful change cannot take effect yet, for example when a
-    /// directory requires more replicas of new files than there are nodes. It may be called on any thread.
+    /// Gets or sets a callback that receives a warning if a successful change cannot take effect yet, for example when
+    /// a directory requires more replicas of new files than there are nodes. It may be called on any thread.
     /// </summary>
     public Action<string>? Warned { get; set; }
 
-    /// <summary>Shared with clients for others, so that directories hear soon which answers have arrived.</summary>
+    /// <summary>The operation ids, shared with derived clients so that responses are acknowledged sooner.</summary>
     internal OpSequence Operations { get; } = new();
 
     /// <summary>The connections to data ports.</summary>
@@ -71,9 +69,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     private Func<Claim, Claim> Prove { get; init; } = c => c;
 
-    /// <summary>
-    /// Turns what the caller has shown into a credential, for each request; null: there is nothing to do.
-    /// </summary>
+    /// <summary>A function that turns the caller's login into credentials for each request, or null.</summary>
     private Func<Claim, CancellationToken, Task<Claim>>? Verify { get; init; }
 
     /// <summary>
@@ -89,7 +85,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     public EosClient As(Claim other, Func<Claim, Claim> prove) =>
         new(NotNull(prove), link, other, timeout) { Prove = prove };
 
-    /// <summary>The same with a credential that takes time, and that may be refused.</summary>
+    /// <summary>Creates a client for another user whose credentials are verified asynchronously and may fail.</summary>
     internal EosClient AsVerified(Claim other, Func<Claim, CancellationToken, Task<Claim>> verify) =>
         new(this, link, other, timeout) { Verify = verify };
 
@@ -184,7 +180,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     internal async Task<Redirect> OpenWriteAsync(Func<Head, OpenWrite> request, CancellationToken cancel)
     {
-        // The gateway can't choose again: a directory gives the same places to the same operation.
+        // The gateway cannot retry placement itself: a directory returns the same locations for the same operation.
         for (var opens = 1; ; opens++)
         {
             var redirect = await AskAsync<Redirect>(request, cancel);
@@ -228,7 +224,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         ArgumentNullException.ThrowIfNull(source);
         var wanted = options ?? new PutOptions();
         var again = new ReplayStream(source, wanted.Replay ?? link.Transfer.Replay, cancel);
-        // A join sends the names of its parts, not the bytes that its size counts.
+        // A join sends the names of its parts, so the stream length differs from the file size.
         if (wanted.Opening != Opening.Join)
             wanted = wanted with { Size = await again.ExpectAsync(wanted.Size) };
         return await new Upload(this, _transfer.Value, _suspects.Value, link.Transfer).RunAsync(
@@ -330,7 +326,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         return whole;
     }
 
-    /// <summary>Closes the connections, unless this client was made from another one.</summary>
+    /// <summary>Closes the connections, unless this client was derived from another one.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_ownsConnections)
@@ -340,7 +336,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         await link.DisposeAsync();
     }
 
-    /// <param name="open">Asks where to read, but for these filesystems.</param>
+    /// <param name="open">Requests a read location that avoids the specified filesystems.</param>
     internal Download DownloadBy(string path, ByteRange? range, Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
         new(this, path, range, open);
 
@@ -350,7 +346,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     private async ValueTask<Claim> ProveAsync(CancellationToken cancel) =>
         await link.ProveAsync(Verify is null ? Prove(claim) : await Verify(claim, cancel), cancel);
 
-    /// <param name="expected">A refusal for this reason is returned, not thrown.</param>
+    /// <param name="expected">An errno for which the error response is returned instead of thrown.</param>
     internal async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel, Errno? expected = null)
         where T : IFinal
     {

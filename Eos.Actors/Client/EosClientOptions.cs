@@ -3,7 +3,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Specifies how a client reaches an instance in other processes, and who it is there.</summary>
+/// <summary>Specifies the endpoints and credentials with which a client connects to a remote instance.</summary>
 public sealed class EosClientOptions
 {
     internal static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
@@ -37,7 +37,7 @@ public sealed class EosClientOptions
             throw new ArgumentException($"{nameof(EosClientOptions)}: {error}");
     }
 
-    /// <param name="notices">Is told why no node responds.</param>
+    /// <param name="notices">Receives messages that explain why no node responds.</param>
     internal EosClient Connect(Action<string>? notices)
     {
         Validate();

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>What data servers and holders ask a gateway about open files; see <see cref="HandleProtocol"/>.</summary>
+/// <summary>Client methods for the <see cref="HandleProtocol"/> requests about open files.</summary>
 internal static class HandleRequests
 {
     /// <inheritdoc cref="ReopenFile"/>
@@ -26,7 +26,7 @@ internal static class HandleRequests
     public static Task RenewAsync(this EosClient client, string capability, FileId file, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new HandleProtocol.Renew(head, capability, file), cancel);
 
-    /// <summary>A synchronous action may take long.</summary>
+    /// <summary>Reports a closed file, without a timeout because a synchronous workflow may be slow.</summary>
     public static Task ClosedAsync(this EosClient client, string capability, FileId file) =>
         client
             .WithoutTimeout()

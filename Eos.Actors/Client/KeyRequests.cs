@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>The requests of <see cref="KeyProtocol"/>, as methods of a client.</summary>
+/// <summary>Client methods for the requests of <see cref="KeyProtocol"/>.</summary>
 internal static class KeyRequests
 {
     public static Task<KeyFound> FindKeyAsync(
@@ -28,7 +28,7 @@ internal static class KeyRequests
     public static Task DropUploadAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new DropUpload(head, at), cancel);
 
-    /// <summary>As many rows as the range wants, unless there are no more.</summary>
+    /// <summary>Lists keys page by page until the range's limit is reached or no keys remain.</summary>
     public static async Task<List<KeyRow>> ListKeysAsync(
         this EosClient client,
         KeyAddress at,

@@ -22,20 +22,20 @@ public sealed class OpenedFile : IAsyncDisposable
     private readonly long _maxReplayed;
     private readonly string _path;
 
-    /// <summary>The capability by which gateways find the file; null: it is not known, or not stored, yet.</summary>
+    /// <summary>The capability that identifies the file to gateways, or null until it is opened or stored.</summary>
     private string? _held;
 
-    /// <summary>How a new file is stored at its first sync; null: it is stored.</summary>
+    /// <summary>The options for storing a new file at its first sync, or null once the file is stored.</summary>
     private PutOptions? _whole;
     private ChangeStream? _changes;
 
-    /// <summary>The changes since the last sync, to be sent again; null: they are too many.</summary>
+    /// <summary>The changes since the last sync, kept for a retry, or null if they exceed the limit.</summary>
     private MemoryStream? _replay = new();
 
-    /// <summary>Why changes were dropped without which later ones would give half a file.</summary>
+    /// <summary>The error that discarded changes. Later calls rethrow it to prevent a partial file.</summary>
     private ExceptionDispatchInfo? _failure;
 
-    /// <summary>Those of the calls since the last sync.</summary>
+    /// <summary>The cancellation tokens of the calls since the last sync.</summary>
     private readonly HashSet<CancellationToken> _tokens = [];
 
     internal OpenedFile(EosClient client, Transfer transfer, string path, long maxReplayed)
@@ -159,7 +159,7 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks now what can be refused now.</summary>
+    /// <summary>Opens the file immediately, so that errors are reported before the first write.</summary>
     internal async Task BeginAsync(OpenIntent intent, CancellationToken cancel)
     {
         _tokens.Add(cancel);
@@ -194,7 +194,7 @@ public sealed class OpenedFile : IAsyncDisposable
                 _replay = null;
             await _changes.WriteAsync(write, cancel);
             if (_changes.HasFailed && _replay is null)
-                await CommitAsync(cancel); // throws why
+                await CommitAsync(cancel); // Throws the error that failed the stream.
         }
         catch (Exception failure)
         {
@@ -213,7 +213,7 @@ public sealed class OpenedFile : IAsyncDisposable
         _tokens.Clear();
     }
 
-    /// <param name="failed">Filesystems that a new file is not to go to.</param>
+    /// <param name="failed">The filesystems to avoid for a new file.</param>
     private async Task<ChangeStream> BeginAsync(ImmutableArray<FsId> failed, CancellationToken cancel) =>
         new(
             _transfer,

@@ -4,13 +4,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Passwords for HTTPS.</summary>
+/// <summary>Provides client extension methods for HTTPS passwords.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PasswordRequests
 {
-    /// <summary>Makes a password here, and gives the instance its digest.</summary>
-    /// <param name="user">Null: the caller.</param>
-    /// <returns>A record with `id`, `user` and `password`, and the password as a line.</returns>
+    /// <summary>Generates a password locally and registers its digest with the instance.</summary>
+    /// <param name="user">The user that the password is for, or null for the caller.</param>
+    /// <returns>A record with <c>id</c>, <c>user</c> and <c>password</c>, and the password as a line.</returns>
     public static async Task<Report> CreatePasswordAsync(
         this EosClient client,
         string label,

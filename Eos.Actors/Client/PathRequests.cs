@@ -3,21 +3,21 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Internal requests about paths, as methods of a client.</summary>
+/// <summary>Internal client methods for requests on paths.</summary>
 internal static class PathRequests
 {
-    /// <summary>Makes a directory and its missing parents, all with this mode. Null: as their parent's.</summary>
+    /// <summary>Creates a directory and its missing parents, all with this mode, or the parent's if null.</summary>
     public static Task MakeDirectoriesAsync(this EosClient client, string path, uint? mode, CancellationToken cancel) =>
         client.AskAsync<Done>(
             head => new MakeDirectory(head, path, Parents: true, mode) { IsModeForParents = true },
             cancel
         );
 
-    /// <summary>Stat with the length that a reader gets: without what open writers have not committed.</summary>
+    /// <summary>Gets an entry with the size that readers get, without open writers' uncommitted data.</summary>
     public static async Task<Entry> StatStoredAsync(this EosClient client, string path, CancellationToken cancel) =>
         (await client.AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel)).Entry;
 
-    /// <summary>As rename(2): a file replaces a file, and a directory an empty directory.</summary>
+    /// <summary>Renames like rename(2): a file replaces a file, and a directory an empty directory.</summary>
     public static Task RenameOverAsync(this EosClient client, string from, string to, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);
 

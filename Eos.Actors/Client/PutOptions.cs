@@ -4,16 +4,15 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>
-/// How to store a file. <paramref name="Size"/>: bytes to come, if known. <paramref name="Checksum"/> null: the
-/// directory's default.
-/// </summary>
+/// <summary>Specifies how to store a file.</summary>
+/// <param name="Size">The size in bytes, if known.</param>
+/// <param name="Checksum">The checksum type, or null for the directory's default.</param>
 public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, ChecksumType? Checksum = null)
 {
-    /// <summary>EOS's query keys, as `eos.space` and `eos.layout.nstripes`.</summary>
+    /// <summary>EOS query parameters, such as <c>eos.space</c> and <c>eos.layout.nstripes</c>.</summary>
     public ImmutableSortedDictionary<string, string> Query { get; init; } = NoOptions;
 
-    /// <summary>Permission bits of the file; null: the default ones.</summary>
+    /// <summary>The permission bits of the file, or null for the default.</summary>
     internal uint? Mode { get; init; }
 
     internal Opening Opening { get; init; }
@@ -27,7 +26,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="OpenWrite.Parts"/>
     internal string Parts { get; init; } = "";
 
-    /// <summary>Bytes that are kept to be sent again; null: as the settings say.</summary>
+    /// <summary>The max number of bytes to buffer for a retry, or null for the configured value.</summary>
     internal long? Replay { get; init; }
 
     /// <inheritdoc cref="OpenWrite.OfNewKey"/>
@@ -40,15 +39,15 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     internal bool Continues { get; init; }
 
     /// <summary>
-    /// Stores the bytes without a connection if their first place is on this node, else gives null. A place that fails
-    /// is a <see cref="TransferFault"/>.
+    /// A function that stores the data directly if the first location is on this node, and otherwise returns null. It
+    /// throws <see cref="TransferFault"/> if a location fails.
     /// </summary>
     internal Func<Redirect, Stream, Task<Stored>?>? StoreHere { get; init; }
 
-    /// <summary>Is called after each successful open, before the bytes are sent.</summary>
+    /// <summary>A callback that runs after each successful open, before the data is sent.</summary>
     internal Action? OnOpened { get; init; }
 
-    /// <summary>The file that is replaced; ESTALE if the name is another's by then. Null: any, or none.</summary>
+    /// <summary>The id of the file to replace, or null for no check. A mismatch causes ESTALE.</summary>
     public FileId? Replaces { get; init; }
 
     internal OpenWrite ToRequest(Head head, string path) =>

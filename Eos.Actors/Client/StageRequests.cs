@@ -4,19 +4,19 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>One file of a request to stage, and why it was not taken; empty: it was.</summary>
+/// <summary>One path of a stage request, with the reason it was rejected, or an empty error if accepted.</summary>
 internal sealed record StagedPath(string Path, string Error);
 
 /// <summary>
-/// The requests of the tape REST API. Each is a directory below `proc`, whose empty files have its paths in an
-/// attribute.
+/// Stores the stage requests of the tape REST API. Each request is a directory below <c>proc</c>, with empty files that
+/// hold the paths in an attribute.
 /// </summary>
-/// <param name="root">A client of root.</param>
+/// <param name="root">A client that acts as root.</param>
 internal sealed class StageRequests(EosClient root, string instance)
 {
     private const string PathsKey = "sys.stage.paths";
 
-    /// <summary>Characters of JSON in one attribute, about.</summary>
+    /// <summary>The approximate number of JSON characters in one attribute.</summary>
     private const int PartSize = 30_000;
 
     public static string FolderOf(string instance) => $"/eos/{instance}/proc/tape-rest-api/bulkrequests/stage";
@@ -36,7 +36,7 @@ internal sealed class StageRequests(EosClient root, string instance)
         }
     }
 
-    /// <exception cref="EosException">ENOENT: there is none.</exception>
+    /// <exception cref="EosException">ENOENT if the request does not exist.</exception>
     public async Task<(Instant Created, List<StagedPath> Paths)> ReadAsync(Guid id, CancellationToken cancel)
     {
         var created = (await root.StatAsync(PathOf(id), cancel)).Attributes.Times.Born;

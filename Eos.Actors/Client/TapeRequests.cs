@@ -9,7 +9,7 @@ public static class TapeRequests
 {
     private const int AtOnce = 16;
 
-    /// <returns>The file as it is afterwards.</returns>
+    /// <summary>Runs a tape operation on a file, and returns the updated entry.</summary>
     internal static async Task<Entry> PrepareAsync(
         this EosClient client,
         string path,
@@ -25,7 +25,7 @@ public static class TapeRequests
             )
         ).Entry;
 
-    /// <returns>For each path why it failed; null: it has not.</returns>
+    /// <summary>Runs a tape operation on each path, and returns its error, or null on success.</summary>
     internal static Task<EosException?[]> PrepareEachAsync(
         this EosClient client,
         IReadOnlyList<string> paths,
@@ -45,7 +45,7 @@ public static class TapeRequests
             }
         });
 
-    /// <returns>For each path its file, or why there is none.</returns>
+    /// <summary>Returns the file record of each path, or an error message if there is none.</summary>
     internal static Task<(FileRecord? File, string Problem)[]> LookAtEachAsync(
         this EosClient client,
         IReadOnlyList<string> paths,
@@ -63,10 +63,10 @@ public static class TapeRequests
             }
         });
 
-    /// <summary>Releases a file that is on tape. After the last who has staged it, its bytes leave the disks.</summary>
-    /// <param name="atOnce">They leave whoever has staged it.</param>
-    /// <param name="only">The only filesystem that they leave, at once; null: all.</param>
-    /// <returns>The file as it is afterwards.</returns>
+    /// <summary>Releases a file that is on tape, and removes its disk copies if nobody else has staged it.</summary>
+    /// <param name="atOnce">Whether to remove the disk copies even if others have staged the file.</param>
+    /// <param name="only">The only filesystem to evict from, immediately, or null for all.</param>
+    /// <returns>The updated entry of the file.</returns>
     public static Task<Entry> EvictAsync(
         this EosClient client,
         string path,
@@ -78,8 +78,8 @@ public static class TapeRequests
             .NotNull(path)
             .PrepareAsync(path, atOnce || only is not null ? TapeStep.EvictNow : TapeStep.Evict, "", only, cancel);
 
-    /// <summary>Causes an event of a file, as `eos file workflow` does.</summary>
-    /// <param name="detail">Of `archived` the version; of a failure the reason.</param>
+    /// <summary>Triggers a workflow event for a file, as <c>eos file workflow</c> does.</summary>
+    /// <param name="detail">The version for an <c>archived</c> event, or the reason for a failure event.</param>
     public static Task CauseEventAsync(
         this EosClient client,
         string path,

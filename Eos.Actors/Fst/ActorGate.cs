@@ -6,11 +6,9 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>
-/// The gate of a filesystem whose actor runs in this process: the edge where an endpoint may ask and wait.
-/// </summary>
-/// <param name="answerTimeout">For what the actor answers by itself.</param>
-/// <param name="commitTimeout">For what it answers when the directory has spoken.</param>
+/// <summary>Lets data endpoints send requests to an in-process filesystem actor and await the responses.</summary>
+/// <param name="answerTimeout">The timeout of requests that the actor handles by itself.</param>
+/// <param name="commitTimeout">The timeout of requests that need a response from the directory.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ActorGate(
     FsId id,
@@ -46,14 +44,14 @@ public sealed class ActorGate(
     }
 
     /// <summary>
-    /// Tells the directory that a replica was made from others and is on stable storage; returns when it has accepted
-    /// that and the bytes are kept.
+    /// Registers a restored, durable replica with the directory. Returns when the directory has accepted the replica
+    /// and it has its final name.
     /// </summary>
-    /// <param name="replaces">The place that it takes over, if one is lost.</param>
+    /// <param name="replaces">The lost location that the replica replaces, if any.</param>
     public Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces) =>
         CommitAsync(new Finish(transfer, record) { Replaces = replaces });
 
-    /// <summary>Null: the directory has accepted the correction.</summary>
+    /// <summary>Sends a correction to the directory. Returns the error, or null if it was accepted.</summary>
     internal async Task<Refusal?> CorrectAsync(FstProtocol.CorrectFile correction)
     {
         try
@@ -83,7 +81,7 @@ public sealed class ActorGate(
     public void Settle(FileId file, OpenId open, Settlement settlement) =>
         actor.Tell(new Settle(file, open, settlement));
 
-    /// <remarks>A repair must see what is on the disks, so it gets no pin.</remarks>
+    /// <remarks>The pin is removed, because a repair must read what is on the disks.</remarks>
     public void FoundBad(ChainGrant replica, ReplicaFault fault) =>
         actor.Tell(new FoundBad(replica with { Pin = null }, fault));
 
@@ -96,7 +94,7 @@ public sealed class ActorGate(
 
     public void End(TransferId transfer) => actor.Tell(new End(transfer));
 
-    /// <summary>EAGAIN without an answer. Only what may have changed a directory is in doubt then.</summary>
+    /// <summary>Asks the actor; EAGAIN without a response. Only commits and corrections are then in doubt.</summary>
     private async Task<object> AskAsync(object question, TimeSpan timeout, CancellationToken cancel)
     {
         var end = meter.Life.End;

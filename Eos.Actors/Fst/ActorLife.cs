@@ -1,18 +1,18 @@
 namespace Eos.Fst;
 
 /// <summary>
-/// Whether a filesystem's actor runs. What is sent to one that has failed is lost until it is started again, so nobody
-/// should wait for an answer. The actor changes it; any thread reads it.
+/// Tracks whether a filesystem actor is running. Messages to a failed actor are lost until it restarts, so callers
+/// should not wait for a response. Only the actor updates this state; any thread may read it.
 /// </summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "It has no timer to dispose")]
 internal sealed class ActorLife
 {
     private volatile CancellationTokenSource _present = new();
 
-    /// <summary>Is cancelled when the actor stops, and at once while it is stopped.</summary>
+    /// <summary>A token that is canceled when the actor stops, or already canceled if it is stopped.</summary>
     public CancellationToken End => _present.Token;
 
-    /// <summary>An actor that has failed may have left jobs here. The next one boots when they are done.</summary>
+    /// <summary>The disk job queue. A restarted actor boots only after its predecessor's jobs have finished.</summary>
     public DiskLane Lane { get; } = new();
 
     public void NoteStart()
@@ -21,6 +21,6 @@ internal sealed class ActorLife
             _present = new();
     }
 
-    /// <summary>Those who wait go on elsewhere, not in the actor's turn.</summary>
+    /// <summary>Cancels <see cref="End"/> asynchronously, so that callbacks do not run inside the actor.</summary>
     public void NoteStop() => _ = _present.CancelAsync();
 }

@@ -7,11 +7,10 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What the configuration of the instance says of filesystems.</summary>
+/// <summary>Reads the settings of filesystems from the instance configuration.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfiguredFilesystems
 {
-    /// <summary>The configuration of one filesystem.</summary>
     public static FsConfiguration Find(InstanceState instance, FsId fs)
     {
         var prefix = $"{fs}#";
@@ -23,7 +22,7 @@ public static class ConfiguredFilesystems
         );
     }
 
-    /// <summary>The configuration of all filesystems that have any.</summary>
+    /// <summary>Returns the settings of all filesystems that have any.</summary>
     public static ImmutableSortedDictionary<FsId, FsConfiguration> All(InstanceState instance) =>
         instance
             .Section(FsConfiguration.Section)

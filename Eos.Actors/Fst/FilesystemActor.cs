@@ -13,9 +13,9 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// One filesystem: path `/user/fst-&lt;id&gt;`, persistence id `fs-&lt;id&gt;` in the node's own journal. Asks
-/// <see cref="FilesystemRules"/> what to do and does it; disk work runs outside of its turns and comes back as a
-/// message.
+/// Manages one filesystem, at path <c>/user/fst-&lt;id&gt;</c> with persistence id <c>fs-&lt;id&gt;</c> in the node's
+/// local journal. Runs the effects that <see cref="FilesystemRules"/> returns. Disk jobs run outside the actor and send
+/// their results as messages.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
@@ -23,7 +23,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private readonly FilesystemParts _parts;
     private readonly FilesystemSettings _settings;
 
-    /// <summary>EOS's, in MB a second.</summary>
+    /// <summary>The default scan rate of CERN's EOS, in MB per second.</summary>
     private const ulong DefaultScanRate = 100;
 
     private static readonly TimeSpan LeaveLook = TimeSpan.FromMilliseconds(100);
@@ -77,7 +77,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Command<Leave>(x =>
         {
             Handle(x);
-            // whoever was sent here just before the views knew that it leaves has begun by then
+            // Give clients that were redirected just before the views saw the shutdown time to start.
             Timers.StartSingleTimer("leave", new LeaveTick(Sender), settings.LeaveTimeout / 4);
         });
         Command<LeaveTick>(tick =>
@@ -122,9 +122,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>
-    /// The actor below a supervisor that starts it again, after a growing pause, when it stopped: because its journal
-    /// failed, or after a fault. It is never restarted, because a restart would reuse the numbers of events that are
-    /// under way.
+    /// Wraps the actor in a backoff supervisor that recreates it after a journal failure or an exception. The actor is
+    /// stopped rather than restarted, because a restart would reuse the sequence numbers of events in flight.
     /// </summary>
     public static Props Supervised(FilesystemParts parts, FilesystemSettings settings) =>
         BackoffSupervisor.Props(
@@ -143,7 +142,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     public static Props Props(FilesystemParts parts, FilesystemSettings settings) =>
         Akka.Actor.Props.Create(() => new FilesystemActor(parts, settings));
 
-    /// <summary>The actor's name below `/user`.</summary>
+    /// <summary>Returns the actor's name under <c>/user</c>.</summary>
     public static string NameOf(FsId id) => $"fst-{id}";
 
     protected override void PreStart()
@@ -160,7 +159,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         base.PreStart();
     }
 
-    /// <summary>Endpoints that wait are told that nobody knows.</summary>
+    /// <summary>Notifies waiting endpoints that the outcome of their commits is unknown.</summary>
     protected override void PostStop()
     {
         foreach (var (transfer, endpoint) in _waiting)
@@ -179,7 +178,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         base.OnPersistFailure(cause, @event, sequenceNr);
     }
 
-    /// <summary>A rejected write leaves the deletion list in doubt: start again from what is stored.</summary>
+    /// <summary>Stops the actor to reload the deletion list, which a rejected write leaves in doubt.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         OwnJournalMeter.Failed();
@@ -187,7 +186,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Context.Stop(Self);
     }
 
-    /// <summary>Bytes a second that may be read where nobody waits for them.</summary>
+    /// <summary>The max rate of background reads, in bytes per second.</summary>
     private ulong ScanRate =>
         1_000_000
         * (
@@ -196,7 +195,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 : DefaultScanRate
         );
 
-    /// <summary>It stays who it was labelled as, whatever was mounted when its node started.</summary>
+    /// <summary>The filesystem's identity. The stored UUID overrides that of the disk found at startup.</summary>
     private FstProtocol.FsIdentity Identity =>
         _state.Memory.Uuid is { Length: > 0 } uuid && uuid != _parts.Identity.Uuid
             ? _parts.Identity with
@@ -223,7 +222,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             return;
         }
 
-        var memory = _state.Memory; // when the events are stored, the state may be ahead of the store
+        var memory = _state.Memory; // By the time the events are stored, the state may be ahead of the journal.
         var begun = _parts.Clock.Now;
         PersistAllAsync(step.Events, _ => _unsaved++);
         DeferAsync(step.Effects, effects =>
@@ -237,7 +236,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         });
     }
 
-    /// <summary>Beside the lane: a compaction takes long, and uploads wait for that.</summary>
+    /// <summary>Runs disk maintenance on its own queue, so that a long compaction does not delay uploads.</summary>
     private void Tend()
     {
         var (disk, isBooted) = (_parts.Disk, _state.Booted);
@@ -306,7 +305,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 );
                 break;
             case FilesystemEffect.Sweep:
-                var session = _sweeps++ == 0 ? _session : _parts.Sessions(); // operations of two sweeps are told apart
+                var session = _sweeps++ == 0 ? _session : _parts.Sessions(); // A new session id for each sweep.
                 var sweep = SweepActor.Props(
                     disk,
                     _parts.Directories,
@@ -339,7 +338,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 GatherDeletion(x);
                 break;
             default:
-                StartDeletions(); // the lane keeps the order of the effects
+                StartDeletions(); // Queue pending deletions first, to preserve the order of effects.
                 var job = DiskJob.For(effect, disk, Facts, _parts.System);
                 var done =
                     effect is FilesystemEffect.Attach attach && _parts.Admission is { } admission

@@ -15,84 +15,78 @@ public interface IFilesystemGate
 
     FilesystemMeter Meter { get; }
 
-    /// <summary>Counts what clients do with their open files; null: nobody does.</summary>
+    /// <summary>Counts client activity on open files. Null if it is not counted.</summary>
     internal TrafficMeter? Traffic => null;
 
-    /// <summary>Where open files keep what is not committed yet.</summary>
+    /// <summary>The store for the uncommitted writes of open files.</summary>
     internal IDraftShelf Drafts => new FolderShelf(Disk);
 
-    /// <summary>
-    /// Enters a transfer into the table of open ones. Refused while the filesystem does not serve, or has no room.
-    /// </summary>
+    /// <summary>Registers a transfer. Fails if the filesystem is not serving or has no space.</summary>
     Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel);
 
     /// <summary>
-    /// Tells the directory that the bytes are complete on stable storage; returns when it has accepted them and they
-    /// are kept.
+    /// Commits a complete, durable upload. Returns when the directory has accepted it and it has its final name.
     /// </summary>
-    /// <remarks>
-    /// When it throws because nothing was answered in time, the outcome is unknown and the actor goes on until it
-    /// knows.
-    /// </remarks>
+    /// <remarks>After a timeout the outcome is unknown, and the actor retries until it gets a response.</remarks>
     Task CommitAsync(FilesystemProtocol.Finish upload);
 
-    /// <summary>The same for a replica that was made from others.</summary>
-    /// <param name="replaces">The place that it takes over, if one is lost.</param>
+    /// <summary>Commits a replica that was restored from other replicas.</summary>
+    /// <param name="replaces">The lost location that the replica replaces, if any.</param>
     internal Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces) =>
         CommitAsync(new FilesystemProtocol.Finish(transfer, record) { Replaces = replaces });
 
     /// <summary>
-    /// The bytes are complete on stable storage, and another filesystem, the head, commits for all: they wait for
-    /// <see cref="Settle"/>.
+    /// Holds a complete, durable upload until <see cref="Settle"/> is called, while the head of the chain commits for
+    /// all filesystems.
     /// </summary>
     Task HoldAsync(TransferId transfer, ReplicaRecord record);
 
-    /// <summary>The head's word about bytes that are held here.</summary>
+    /// <summary>Applies the outcome that the head reports for a held upload.</summary>
     void Settle(FileId file, OpenId open, Settlement settlement);
 
-    /// <summary>A replica that should be here is not, or is not what the directory recorded.</summary>
+    /// <summary>Reports a replica that is missing or does not match the directory's record.</summary>
     void FoundBad(ChainGrant replica, ReplicaFault fault);
 
-    /// <summary>The same, and returns when the repair has ended, well or not. EAGAIN: it takes longer.</summary>
+    /// <summary>Reports a bad replica and waits until its repair succeeds or fails. Throws EAGAIN on timeout.</summary>
     internal Task RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan timeout, CancellationToken cancel)
     {
         FoundBad(replica, fault);
         return Task.CompletedTask;
     }
 
-    /// <summary>Null: there is no answer.</summary>
+    /// <summary>Queries the directory. Returns null if it does not respond.</summary>
     internal Task<FstProtocol.Owned?> AskDirectoryAsync(FstProtocol.WhoOwns question) =>
         Task.FromResult<FstProtocol.Owned?>(null);
 
-    /// <summary>The transfer is over: a read, or a write that left nothing.</summary>
+    /// <summary>Ends a read, or a write that left no data.</summary>
     void End(TransferId transfer);
 }
 
-/// <summary>What is wrong with a replica. Append only.</summary>
+/// <summary>The kind of fault found in a replica. New values may only be appended.</summary>
 public enum ReplicaFault
 {
     Missing = 1,
     Broken = 2,
 }
 
-/// <summary>Names a transfer within one run of a filesystem's actor.</summary>
+/// <summary>Identifies a transfer within one run of a filesystem actor.</summary>
 public readonly record struct TransferId(ulong Value);
 
-/// <summary>Bytes moved, counted by the endpoints while they move. Thread-safe.</summary>
+/// <summary>Counts the bytes that endpoints transfer to and from a filesystem. Thread-safe.</summary>
 public sealed class FilesystemMeter
 {
     private long _read;
     private long _written;
 
-    /// <summary>Of the actor that shares this meter with its gate.</summary>
+    /// <summary>The lifetime of the filesystem actor, which shares this meter with its gate.</summary>
     internal ActorLife Life { get; } = new();
 
-    /// <summary>Holds background work back while users have transfers here.</summary>
+    /// <summary>Slows background work while users have transfers on this filesystem.</summary>
     internal Throttle Throttle { get; init; } = new();
 
     internal PinnedStripes Pins { get; } = new();
 
-    /// <summary>How the filesystem is, in words: `booted`, or what keeps it from serving.</summary>
+    /// <summary>The filesystem's state as text: <c>booted</c>, or the reason why it is not serving.</summary>
     public string State { get; internal set; } = "booting";
 
     public long BytesRead => Interlocked.Read(ref _read);

@@ -4,10 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem's actor is given by its node.</summary>
-/// <param name="Directories">Where messages for directories go: the shard region.</param>
-/// <param name="Views">Who gets the reports.</param>
-/// <param name="Sessions">Gives a fresh id for each start of the actor: it names the actor in operation ids.</param>
+/// <summary>The dependencies of a filesystem actor.</summary>
+/// <param name="Directories">The shard region of the directories.</param>
+/// <param name="Views">The recipient of the reports.</param>
+/// <param name="Sessions">Creates a new session id for each start of the actor, for use in operation ids.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemParts(
     FstProtocol.FsIdentity Identity,
@@ -20,26 +20,26 @@ public sealed record FilesystemParts(
     Func<Guid> Sessions
 )
 {
-    /// <summary>Tells the configuration of the instance; nobody: there is none.</summary>
+    /// <summary>The actor that publishes the instance configuration, or <c>Nobody</c>.</summary>
     public IActorRef Instance { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Which directory has a file now, by the index; null: there is no index.</summary>
+    /// <summary>Looks up a file's current directory in the index. Null if there is no index.</summary>
     public Func<FileId, Task<DirectoryId?>>? Find { get; init; }
 
-    /// <summary>Which files are on this filesystem, by the index; null: there is no index.</summary>
+    /// <summary>Lists this filesystem's files from the index. Null if there is no index.</summary>
     public ListFiles? List { get; init; }
 
-    /// <summary>What the process takes of its machine now; called where disks are measured.</summary>
+    /// <summary>Measures the resource usage of the process. Called whenever the disk is measured.</summary>
     public Func<FstProtocol.FsSystem> System { get; init; } = () => FstProtocol.FsSystem.None;
 
     /// <summary>
-    /// Makes the actor that makes replicas again, from the filesystem's own; null: bad replicas are only counted.
+    /// Creates the repair actor's props, given the filesystem actor. If null, bad replicas are only counted.
     /// </summary>
     public Func<IActorRef, Props>? Restorer { get; init; }
 
-    /// <summary>The child that reads all replicas in time; null: there is no index to go by.</summary>
+    /// <summary>The props of the child that periodically scans all replicas. Null if there is no index.</summary>
     internal Props? Scanner { get; init; }
 
-    /// <summary>Null: the disk serves whichever metadata store its node has.</summary>
+    /// <summary>Checks that the disk belongs to the node's metadata store. Null to skip the check.</summary>
     internal DiskAdmission? Admission { get; init; }
 }

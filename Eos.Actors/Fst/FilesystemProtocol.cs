@@ -26,23 +26,23 @@ namespace Eos.Fst;
 /// </summary>
 public static class FilesystemProtocol
 {
-    // signals: from data endpoints
+    // Messages from data endpoints.
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Begin(Capability Capability);
 
     public sealed record Finish(TransferId Transfer, ReplicaRecord Record)
     {
-        /// <summary>Of a restored replica: the place that it takes over.</summary>
+        /// <summary>For a restored replica, the location that it replaces.</summary>
         public FsId? Replaces { get; init; }
 
         /// <inheritdoc cref="FstProtocol.AttachReplica.Condition"/>
         internal PlaceCondition? Condition { get; init; }
 
-        /// <summary>Of an update: the open with which the client goes on.</summary>
+        /// <summary>For an update, the open with which the client continues.</summary>
         public OpenId? Next { get; init; }
 
-        /// <summary>Of an upload: places that have not got their stripes.</summary>
+        /// <summary>For an upload, the filesystems that did not receive their stripes.</summary>
         public ImmutableArray<FsId> Lost { get; init; } = [];
     }
 
@@ -52,78 +52,77 @@ public static class FilesystemProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Hold(TransferId Transfer, ReplicaRecord Record);
 
-    /// <summary>What became of an open whose bytes are held here.</summary>
+    /// <summary>Reports the outcome of an upload that this filesystem holds.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Settle(FileId File, OpenId Open, Settlement Settlement);
 
-    /// <summary>A replica of this filesystem was wanted, and is not there or not what the directory recorded.</summary>
+    /// <summary>Reports that a requested replica is missing or does not match the directory's record.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record FoundBad(ChainGrant Replica, ReplicaFault Fault)
     {
-        /// <summary>A writer or an administrator waits for the repair.</summary>
+        /// <summary>Whether a writer or an administrator is waiting for the repair.</summary>
         internal bool IsAwaited { get; init; }
     }
 
-    /// <summary>The same of an endpoint that waits. Answered <see cref="RepairEnded"/>, whatever came of it.</summary>
+    /// <summary>Reports a bad replica. The response is <see cref="RepairEnded"/>, even if the repair fails.</summary>
     internal sealed record Repair(FoundBad Found);
 
     internal sealed record RepairEnded;
 
-    /// <summary>The bytes of a replica were read and the directory is to take what they are.</summary>
+    /// <summary>Asks the directory to adopt the size or checksum that was read from a replica.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Correct(FstProtocol.CorrectFile Correction);
 
-    /// <summary>A replica that was found bad is made good.</summary>
+    /// <summary>Reports that a bad replica was repaired.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MadeGood(FileId File);
 
     /// <summary>
-    /// A bad replica could not be made good from here. The reports name it until the master has looked.
+    /// Reports a failed local repair. Filesystem reports list the replica until the master examines it.
     /// </summary>
     internal sealed record LeftBad(FileId File, ReplicaFault Fault);
 
-    /// <summary>The master has had a replica examined, and knows what it is.</summary>
+    /// <summary>Reports that a replica was examined at the master's request.</summary>
     internal sealed record Examined(FileId File);
 
-    // signals: from the node
+    // Messages from the node.
 
-    /// <summary>The node is being stopped. Answered <see cref="Left"/> when nobody moves bytes here any more.</summary>
+    /// <summary>Announces a node shutdown. The response is <see cref="Left"/>, once all transfers have ended.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Leave;
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Left;
 
-    /// <summary>Answered with whether the instance does not count this filesystem.</summary>
+    /// <summary>Queries whether this filesystem is no longer part of the instance. The response is a bool.</summary>
     internal sealed record AskIsOut;
 
-    // signals: from the scanner, a child
+    // Messages from the scanner, a child actor.
 
-    /// <summary>Answered <see cref="ScanTerms"/>.</summary>
     internal sealed record AskScanTerms;
 
     /// <param name="Doubts">See <see cref="FilesystemState.Doubts"/>.</param>
-    /// <param name="Reported">Bad replicas that the master has not looked at yet.</param>
-    /// <param name="Known">What the scanner has last said.</param>
+    /// <param name="Reported">The number of bad replicas that the master has not examined yet.</param>
+    /// <param name="Known">The progress that the scanner last reported.</param>
     internal sealed record ScanTerms(bool Serves, int Doubts, int Reported, ScanProgress Known)
     {
         public static ScanTerms Of(FilesystemState s) =>
             new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.Doubts, s.Unrepaired.Count, s.Scan);
     }
 
-    /// <param name="Doubts">The <see cref="FilesystemState.Doubts"/> that the scanner has acted on.</param>
-    /// <param name="IsComparing">It is comparing all copies with the namespace.</param>
+    /// <param name="Doubts">The value of <see cref="FilesystemState.Doubts"/> that the scanner has handled.</param>
+    /// <param name="IsComparing">Whether the scanner is comparing all copies with the namespace.</param>
     internal sealed record ScanProgress(int Doubts, bool IsComparing);
 
     internal sealed record ScanFound(FileId File, ReplicaFault Fault);
 
-    // signals: from the configuration
+    // Messages from the instance configuration.
 
-    /// <summary>What administrators want of this filesystem, the newest.</summary>
+    /// <summary>Delivers the latest configuration of this filesystem.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Configure(FsConfiguration Configuration);
 
-    // signals: to data endpoints
+    // Messages to data endpoints.
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Begun(TransferId Transfer);
@@ -140,7 +139,7 @@ public static class FilesystemProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Holding(TransferId Transfer);
 
-    // signals: what a disk job came to. Refusal null: done.
+    // Results of disk jobs. A null Refusal means success.
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Attached(DiskSpace Space, Refusal? Refusal)
@@ -167,51 +166,49 @@ public static class FilesystemProtocol
         internal FilesystemEffect.Discard? Order { get; init; }
     }
 
-    /// <param name="Replicas">Kept replicas among them.</param>
+    /// <param name="Replicas">The number of committed replicas that were deleted.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Deleted(DirectoryId Directory, ImmutableArray<FileId> Files, int Replicas, Refusal? Refusal);
 
-    // signals: from the index
+    // Messages from the index.
 
-    /// <summary>Where a file is that a directory did not know, which was asked under that number.</summary>
-    /// <param name="Directory">Null: nowhere.</param>
-    /// <param name="IsKnown">False: the index did not answer.</param>
+    /// <summary>The index lookup for a file that its directory did not find in the query <c>Asked</c>.</summary>
+    /// <param name="Directory">The file's current directory, or null if it has none.</param>
+    /// <param name="IsKnown">False if the index did not respond.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Located(OpId Asked, DirectoryId? Directory, bool IsKnown);
 
-    // signals: from the sweep, a child
+    // Messages from the sweep, a child actor.
 
-    /// <summary>Which of these does no transfer of now use? Answered <see cref="Idle"/>.</summary>
+    /// <summary>Queries which of these opens no running transfer uses. The response is <see cref="Idle"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AskIdle(ImmutableArray<FstProtocol.Held> Opens);
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Idle(ImmutableArray<FstProtocol.Held> Opens);
 
-    /// <summary>Uploads that were cut off, and updates that were given up.</summary>
+    /// <summary>Lists interrupted uploads and abandoned updates to discard.</summary>
     internal sealed record Leftovers(ImmutableArray<FstProtocol.Held> Opens);
 
-    /// <summary>A directory does not want what was found.</summary>
-    /// <param name="Uncounted">Those of the files that are replicas: the sweep leaves them out of its count.</param>
+    /// <summary>Lists files found on disk that their directory no longer needs.</summary>
+    /// <param name="Uncounted">The files among them that are replicas, which the sweep leaves out of its count.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Unwanted(FstProtocol.DropReplicas Order, ImmutableArray<FileId> Uncounted);
 
-    /// <summary>
-    /// The sweep has seen everything. What an open that may still be committed left is looked at again later.
-    /// </summary>
+    /// <summary>Reports the end of a sweep. Opens that can still be committed are checked again later.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Swept(SweepCounts Counts)
     {
-        /// <summary>Some opens are looked at again, so the counts may be too low.</summary>
+        /// <summary>Whether some opens will be checked again, so that the counts may be too low.</summary>
         internal bool HasMore { get; init; }
     }
 
-    /// <param name="Replicas">Kept replicas found.</param>
-    /// <param name="Finished">Complete uploads that were owned and are kept now.</param>
-    /// <param name="Dropped">Replicas that nobody owned, deleted.</param>
-    /// <param name="Partial">Uploads cut off, removed.</param>
-    /// <param name="Strange">Files without a record, put aside.</param>
-    /// <param name="Unclaimed">Replicas of which their directories know nothing, left as they are.</param>
+    /// <param name="Replicas">Committed replicas found.</param>
+    /// <param name="Finished">Complete uploads that a directory had accepted, now finalized.</param>
+    /// <param name="Dropped">Replicas without an owner, now deleted.</param>
+    /// <param name="Partial">Interrupted uploads, now deleted.</param>
+    /// <param name="Strange">Files without a record, moved to the orphans folder.</param>
+    /// <param name="Unclaimed">Replicas unknown to their directories, left unchanged.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record SweepCounts(
         ulong Replicas,
@@ -222,45 +219,45 @@ public static class FilesystemProtocol
         ulong Unclaimed
     )
     {
-        /// <summary>Kept replicas whose blocks have no checksums, because an earlier version stored them.</summary>
+        /// <summary>The number of replicas without block checksums, which an older release stored.</summary>
         public ulong Unsummed { get; init; }
     }
 
-    // signals: from the pass that gives blocks their checksums, a child
+    // Messages from the child actor that adds block checksums.
 
-    /// <summary>So many more replicas have them.</summary>
+    /// <summary>Reports the number of further replicas that now have block checksums.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record BlocksSummed(ulong Replicas);
 
-    // signals: time
+    // Timer messages.
 
-    /// <summary>Time to measure and report.</summary>
+    /// <summary>Triggers a disk measurement and a report.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReportTick;
 
-    /// <summary>Time to repeat what was not answered.</summary>
+    /// <summary>Triggers the resending of unanswered messages.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RetryTick;
 
-    // events
+    // Events.
 
-    /// <summary>Happened; stored for ever. Append fields, never change their meaning.</summary>
+    /// <summary>A persisted event. Fields may be appended, but their meaning must never change.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IEvent;
 
-    /// <summary>The mount carries the label: from now on a mount without it is not this filesystem.</summary>
+    /// <summary>The mount was labeled. From now on, a mount without that label is not this filesystem.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Labelled(FsId Fs, string Uuid) : IEvent;
 
-    /// <summary>A master with this token has ordered a sweep.</summary>
+    /// <summary>A master with this fencing token requested a sweep.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MasterObeyed(ulong Token) : IEvent;
 
-    /// <summary>A directory wants these replicas deleted.</summary>
+    /// <summary>A directory requested the deletion of these replicas.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropsOrdered(DirectoryId Directory, ImmutableArray<FileId> Files) : IEvent;
 
-    /// <summary>They are deleted and the directory knows.</summary>
+    /// <summary>These replicas were deleted, and the directory has acknowledged it.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropsEnded(ImmutableArray<FileId> Files) : IEvent;
 }

@@ -5,9 +5,9 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What the rules of a filesystem need of the world.</summary>
-/// <param name="Status">Where the configuration says nothing.</param>
-/// <param name="Session">Names this run of the actor in operation ids.</param>
+/// <summary>The context in which the filesystem rules run.</summary>
+/// <param name="Status">The status to use if none is configured.</param>
+/// <param name="Session">Identifies this run of the actor in operation ids.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemFacts(
     Instant Now,
@@ -17,10 +17,10 @@ public sealed record FilesystemFacts(
     FilesystemSettings Settings
 )
 {
-    /// <summary>What administrators want of it, or what it was started with.</summary>
+    /// <summary>Returns the configured status, or else the status that the filesystem was started with.</summary>
     public FstProtocol.ConfigStatus StatusOf(FilesystemState s) => s.Configured.Status ?? Status;
 
-    /// <summary>Bytes that stay free, likewise.</summary>
+    /// <summary>Returns the configured headroom in bytes, or else the node's default.</summary>
     public ulong HeadroomOf(FilesystemState s) => s.Configured.Headroom ?? Settings.Headroom;
 }
 
@@ -28,16 +28,16 @@ public sealed record FilesystemFacts(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FilesystemEffect
 {
-    /// <summary>Answer whoever sent the input.</summary>
+    /// <summary>Replies to the sender of the current message.</summary>
     public sealed record Reply(object Message) : FilesystemEffect;
 
-    /// <summary>Answer the endpoint that waits for a transfer's end, if one does.</summary>
+    /// <summary>Replies to the endpoint that is waiting for the transfer to end, if any.</summary>
     public sealed record Answer(TransferId Transfer, object Message) : FilesystemEffect;
 
-    /// <summary>Send to a directory; its answer becomes an input.</summary>
+    /// <summary>Sends a message to a directory. The response becomes a new input.</summary>
     public sealed record ToDirectory(IForDirectory Message) : FilesystemEffect;
 
-    /// <summary>Look up where a file is: <see cref="Located"/>. Without an index it is nowhere.</summary>
+    /// <summary>Looks up a file's directory, yielding <see cref="Located"/>. Without an index, none is found.</summary>
     public sealed record Locate(OpId Asked, FileId File) : FilesystemEffect;
 
     public sealed record Attach(bool Labelled) : FilesystemEffect;
@@ -48,25 +48,25 @@ public abstract record FilesystemEffect
 
     public sealed record Discard(FileId File, OpenId Open) : FilesystemEffect
     {
-        /// <summary>The sweep has found the bytes.</summary>
+        /// <summary>Whether the sweep found the data.</summary>
         internal bool IsLeftover { get; init; }
     }
 
     public sealed record Delete(DirectoryId Directory, ImmutableArray<FileId> Files) : FilesystemEffect;
 
-    /// <summary>Hand on to whoever compares replicas and makes them again.</summary>
+    /// <summary>Forwards a message to the actor that verifies and repairs replicas.</summary>
     public sealed record ToRestorer(object Message) : FilesystemEffect;
 
-    /// <summary>Tell the views how things are.</summary>
+    /// <summary>Sends the filesystem's report to the views.</summary>
     public sealed record Report : FilesystemEffect;
 
-    /// <summary>Start to look for what earlier runs left.</summary>
+    /// <summary>Starts a sweep for files that earlier runs left.</summary>
     public sealed record Sweep : FilesystemEffect;
 
-    /// <summary>Answer an order of <see cref="OrderKind.List"/>.</summary>
+    /// <summary>Responds to an <see cref="OrderKind.List"/> command.</summary>
     internal sealed record List(ReplicaOrder Order, ulong Replicas) : FilesystemEffect;
 
-    /// <summary>Start to give blocks their checksums where they have none.</summary>
+    /// <summary>Starts adding block checksums to replicas that have none.</summary>
     public sealed record SumBlocks : FilesystemEffect;
 }
 
@@ -83,7 +83,7 @@ public sealed record FilesystemStep(
     public static FilesystemStep To(FilesystemState state, params ImmutableArray<FilesystemEffect> effects) =>
         new(state, [], effects);
 
-    /// <summary>Folds the event into the state.</summary>
+    /// <summary>Returns a step that applies the event to the state and persists it.</summary>
     public static FilesystemStep Store(
         FilesystemState state,
         IEvent e,
@@ -91,11 +91,11 @@ public sealed record FilesystemStep(
     ) => new(state.Apply(e), [e], effects);
 }
 
-/// <summary>What a filesystem does with whatever it is told. Pure.</summary>
+/// <summary>The pure rules by which a filesystem actor handles its messages.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilesystemRules
 {
-    /// <summary>What views are told of a filesystem whose node is being stopped.</summary>
+    /// <summary>The health that a filesystem reports while its node is stopping.</summary>
     private static readonly FstProtocol.FsHealth Leaving = new(
         FstProtocol.BootStatus.Down,
         Errno.None,
@@ -156,7 +156,7 @@ public static class FilesystemRules
             _ => throw new InvalidOperationException($"no rule for {input.GetType().Name}"),
         };
 
-    /// <summary>How the filesystem is, in whole.</summary>
+    /// <summary>Builds the report of the filesystem's whole state.</summary>
     public static FstProtocol.FsReport Report(
         FilesystemState s,
         FilesystemFacts facts,
@@ -203,8 +203,8 @@ public static class FilesystemRules
         };
 
     /// <summary>
-    /// The sweep runs once in a run of the actor, on the order of any master: a store that was rolled back or restored
-    /// twice repeats its tokens, and only directories decide what a sweep deletes.
+    /// Starts the sweep, once per run of the actor. Any master may request it, because a store that was rolled back or
+    /// restored twice repeats its tokens, and only directories decide what a sweep deletes.
     /// </summary>
     private static FilesystemStep OnSweepOrdered(FilesystemState s, FstProtocol.OrderSweep x)
     {
@@ -221,7 +221,7 @@ public static class FilesystemRules
             : FilesystemStep.To(next, new FilesystemEffect.Sweep(), new FilesystemEffect.Report());
     }
 
-    /// <summary>What lay there when the sweep began, and what has come and gone since.</summary>
+    /// <summary>Sets the replica count to what the sweep found, plus the changes since it started.</summary>
     private static FilesystemStep OnSwept(FilesystemState s, Swept x)
     {
         var found = x.Counts;

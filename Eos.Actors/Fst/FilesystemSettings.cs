@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Settings of a node's filesystems and of the actor of each: `eos.fst`.</summary>
+/// <summary>The settings of a node's filesystems and their actors: <c>eos.fst</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemSettings
 {
@@ -36,13 +36,13 @@ public sealed record FilesystemSettings
         Sweep = sweep;
     }
 
-    /// <summary>Transfers that run when the node is stopped may go on for so long.</summary>
+    /// <summary>How long running transfers may continue when the node is stopping.</summary>
     public TimeSpan LeaveTimeout { get; private init; }
 
-    /// <summary>How long the bytes of an upload wait for its client after their server has stopped.</summary>
+    /// <summary>How long an upload interrupted by a server stop is kept for its client to resume.</summary>
     public TimeSpan InterruptedLife { get; private init; }
 
-    /// <summary>Replicas and stripes up to this size are items of packs; 0: none is.</summary>
+    /// <summary>The max size of a replica or stripe that is stored in a pack, in bytes. 0 disables packing.</summary>
     internal int ItemBytes { get; private init; }
 
     public static FilesystemSettings From(Settings s) =>
@@ -64,33 +64,33 @@ public sealed record FilesystemSettings
                 : throw new ArgumentOutOfRangeException(nameof(s), "pack-up-to must be 0 .. 256 KiB"),
         };
 
-    /// <summary>Filesystems of a node, each with a folder of its own.</summary>
+    /// <summary>The number of filesystems per node, each in its own folder.</summary>
     public int Filesystems { get; }
 
-    /// <summary>Bytes that stay free.</summary>
+    /// <summary>The number of bytes to keep free on each filesystem.</summary>
     public ulong Headroom { get; }
 
-    /// <summary>Between two measurements and reports.</summary>
+    /// <summary>The interval between disk measurements and reports.</summary>
     public TimeSpan ReportInterval { get; }
 
-    /// <summary>After this silence a message to a directory is repeated.</summary>
+    /// <summary>The time after which an unanswered message to a directory is resent.</summary>
     public TimeSpan RetryInterval { get; }
 
     /// <summary>
-    /// Complete bytes for which the head of their chain has not said for so long what became of them are asked about.
+    /// How long a complete upload waits for the head to report its outcome before the directory is queried.
     /// </summary>
     public TimeSpan SettleTimeout { get; }
 
-    /// <summary>Replicas being deleted at a time.</summary>
+    /// <summary>The max number of replicas being deleted at a time.</summary>
     public int DropsInFlight { get; }
 
-    /// <summary>Events between two snapshots of the deletion list.</summary>
+    /// <summary>The number of events between snapshots of the deletion list.</summary>
     public int SnapshotEvery { get; }
 
     public SweepSettings Sweep { get; }
 }
 
-/// <summary>Settings of comparing replicas and making them again: `eos.fst.restore`.</summary>
+/// <summary>The settings for verifying and repairing replicas: <c>eos.fst.restore</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestoreSettings
 {
@@ -109,20 +109,20 @@ public sealed record RestoreSettings
     public static RestoreSettings From(Settings s) =>
         new(s.Int("in-flight"), s.Int("waiting"), s.Int("tries"), s.Duration("retry-interval"));
 
-    /// <summary>Replicas of a filesystem that are looked after at a time.</summary>
+    /// <summary>The max number of concurrent verifications and repairs per filesystem.</summary>
     public int InFlight { get; }
 
-    /// <summary>Replicas that may wait for it.</summary>
+    /// <summary>The max number of replicas queued for verification or repair.</summary>
     public int Waiting { get; }
 
-    /// <summary>Further tries of what was refused for the moment.</summary>
+    /// <summary>The number of retries after a transient error.</summary>
     public int Tries { get; }
 
-    /// <summary>The wait before each of them.</summary>
+    /// <summary>The delay before each retry.</summary>
     public TimeSpan RetryInterval { get; }
 }
 
-/// <summary>Settings of the sweep at start: `eos.fst.sweep`.</summary>
+/// <summary>The settings of the startup sweep: <c>eos.fst.sweep</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SweepSettings
 {
@@ -140,14 +140,12 @@ public sealed record SweepSettings
     public static SweepSettings From(Settings s) =>
         new(s.Int("batch"), s.Int("queries-in-flight"), s.Duration("retry-interval"));
 
-    /// <summary>Replicas in one question to a directory.</summary>
+    /// <summary>The max number of replicas in one query to a directory.</summary>
     public int Batch { get; }
 
-    /// <summary>Questions that wait for an answer at a time.</summary>
+    /// <summary>The max number of queries in flight.</summary>
     public int QuestionsInFlight { get; }
 
-    /// <summary>
-    /// After this time a question is repeated, and an open that may still be committed is asked about again.
-    /// </summary>
+    /// <summary>The interval for resending a query, and for rechecking an open that can still be committed.</summary>
     public TimeSpan RetryInterval { get; }
 }

@@ -6,15 +6,15 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem remembers over restarts.</summary>
-/// <param name="Uuid">Its label; empty until the mount was labelled.</param>
-/// <param name="Drops">Replicas to delete, and the directory to tell.</param>
+/// <summary>The persistent state of a filesystem.</summary>
+/// <param name="Uuid">The UUID in the label, or empty until the mount is labeled.</param>
+/// <param name="Drops">The replicas to delete, each with the directory to notify.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FilesystemMemory(string Uuid, ImmutableSortedDictionary<FileId, DirectoryId> Drops)
 {
     public static readonly FilesystemMemory Empty = new("", ImmutableSortedDictionary<FileId, DirectoryId>.Empty);
 
-    /// <summary>The highest that a master's order has carried.</summary>
+    /// <summary>The highest fencing token received in a master's command.</summary>
     public ulong Token { get; init; }
 
     public FilesystemMemory Apply(IEvent e) =>
@@ -31,10 +31,9 @@ public sealed record FilesystemMemory(string Uuid, ImmutableSortedDictionary<Fil
         };
 }
 
-/// <summary>A transfer that is open.</summary>
-/// <param name="Commit">What was sent to the directory, and under which operation, when the bytes were complete;
-///     null until then.</param>
-/// <param name="Awaiting">The bytes are complete and wait for the head's word; null if they do not.</param>
+/// <summary>An open transfer.</summary>
+/// <param name="Commit">The commit message sent to the directory, or null until the data is complete.</param>
+/// <param name="Awaiting">Set while the complete data waits for the head to report the outcome.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Transfer(Capability Capability, IForDirectory? Commit, Awaiting? Awaiting = null)
 {
@@ -42,27 +41,25 @@ public sealed record Transfer(Capability Capability, IForDirectory? Commit, Awai
 
     public bool Restores => Capability.Operation == CapabilityOperation.Restore;
 
-    /// <summary>Why the directory refused the commit; null: it did not, or is not believed yet.</summary>
+    /// <summary>The error with which the directory rejected the commit, if any. May be unconfirmed.</summary>
     public Refusal? Refused { get; init; }
 
     internal Instant Begun { get; init; }
 }
 
-/// <summary>How long bytes have waited, and the question about them that is open.</summary>
-/// <param name="At">When they were complete, or the directory was last asked.</param>
+/// <summary>The wait of a complete upload for its outcome, and the id of the pending query, if any.</summary>
+/// <param name="At">When the upload was completed, or the directory was last queried.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Awaiting(Instant At, OpId? Asked)
 {
-    /// <summary>
-    /// The directory that has the file by now, as the index says; null: the one that it was opened in.
-    /// </summary>
+    /// <summary>The file's current directory according to the index, or null for the one it was opened in.</summary>
     public DirectoryId? Elsewhere { get; init; }
 
-    /// <summary>The directory was asked, and its answer has not ended the wait.</summary>
+    /// <summary>Whether the directory was queried, but its response did not decide the outcome.</summary>
     internal bool IsOverdue { get; init; }
 }
 
-/// <summary>Deleted replicas that the directory has not yet noted.</summary>
+/// <summary>A notification of deleted replicas that the directory has not acknowledged yet.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Notice(FstProtocol.ReplicaDropped Message, Instant Sent);
 
@@ -92,41 +89,41 @@ public sealed record FilesystemState(
         []
     );
 
-    /// <summary>Transfers and operations begun so far; names the next one.</summary>
+    /// <summary>The number of transfers and operations started, from which the next id is derived.</summary>
     public ulong Begun { get; init; }
 
-    /// <summary>The look for what earlier runs left was ordered in this run.</summary>
+    /// <summary>Whether the sweep was requested in this run, or skipped after a clean shutdown.</summary>
     public bool Swept { get; init; }
 
-    /// <summary>Its node is being stopped: it serves whoever was sent to it, and wants nobody else.</summary>
+    /// <summary>Whether the node is stopping, so that only clients already redirected should arrive.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>The last sweep has ended.</summary>
+    /// <summary>Whether the last sweep has finished.</summary>
     public bool HasSwept { get; init; }
 
-    /// <summary>Replicas that were counted before the sweep that runs, which counts them again.</summary>
+    /// <summary>The replica count from before the running sweep, which counts those replicas again.</summary>
     public ulong Counted { get; init; }
 
-    /// <summary>Replicas whose blocks have no checksums yet.</summary>
+    /// <summary>The number of replicas that have no block checksums yet.</summary>
     public ulong Unsummed { get; init; }
 
-    /// <summary>What the process takes of its machine, when it was last measured.</summary>
+    /// <summary>The last measured resource usage of the process.</summary>
     public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
 
-    /// <summary>What administrators want of it.</summary>
+    /// <summary>The settings that administrators have configured for the filesystem.</summary>
     public FsConfiguration Configured { get; init; } = FsConfiguration.None;
 
-    /// <summary>Replicas found wrong since the start, each counted once until it is made good.</summary>
+    /// <summary>The counts of bad replicas since startup. Each is counted once until it is repaired.</summary>
     public FstProtocol.FsFaults Faults { get; init; }
 
-    /// <summary>Those of them that are not made good.</summary>
+    /// <summary>The bad replicas that have not been repaired.</summary>
     public ImmutableHashSet<FileId> Bad { get; init; } = [];
 
-    /// <summary>Bad replicas that the master has to hear of.</summary>
+    /// <summary>The bad replicas to report to the master.</summary>
     internal ImmutableDictionary<FileId, ReplicaFault> Unrepaired { get; init; } =
         ImmutableDictionary<FileId, ReplicaFault>.Empty;
 
-    /// <summary>Ordered, and not done yet.</summary>
+    /// <summary>The discards that were started but have not finished.</summary>
     internal ImmutableList<FilesystemEffect.Discard> Discarding { get; init; } = [];
 
     public Returns Returns { get; init; } = Returns.None;
@@ -134,18 +131,18 @@ public sealed record FilesystemState(
     internal ImmutableDictionary<TransferId, FailedFold> FailedFolds { get; init; } =
         ImmutableDictionary<TransferId, FailedFold>.Empty;
 
-    /// <summary>Bad replicas whose repair has failed a short while ago, and when.</summary>
+    /// <summary>The bad replicas whose repair failed recently, with the time of the failure.</summary>
     internal ImmutableDictionary<FileId, Instant> Resting { get; init; } = ImmutableDictionary<FileId, Instant>.Empty;
 
-    /// <summary>Its disk was not mounted, or another one was, since it was attached last.</summary>
+    /// <summary>Whether the disk was unmounted or swapped since it was last attached.</summary>
     internal bool WasAway { get; init; }
 
-    /// <summary>How often in this run its disk may have come back older than it was.</summary>
+    /// <summary>The number of times in this run that the disk may have returned with outdated contents.</summary>
     internal int Doubts { get; init; }
 
     internal FilesystemProtocol.ScanProgress Scan { get; init; } = new(0, false);
 
-    /// <summary>Its count of replicas may be wrong, or its disk has failed: the next run sweeps.</summary>
+    /// <summary>Whether the next run must sweep, due to a disk error or an unreliable replica count.</summary>
     internal bool NeedsSweep { get; init; }
 
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;

@@ -6,7 +6,7 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>The bytes of what a filesystem's actor stores.</summary>
+/// <summary>The serialization of a filesystem actor's events and snapshots.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FilesystemWire
 {

@@ -22,9 +22,9 @@ namespace Eos.Fst;
 /// </summary>
 public static partial class FstProtocol
 {
-    // commands to a directory
+    // Commands to a directory.
 
-    /// <summary>The bytes of an open are complete. Accepted once, for the open that is current for its name.</summary>
+    /// <summary>Commits a complete upload. Accepted once, and only for the name's current open.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CommitFile(
         DirectoryId Directory,
@@ -37,26 +37,26 @@ public static partial class FstProtocol
         Instant Modified
     ) : IForDirectory
     {
-        /// <summary>The bytes change those that the file has; it stays the same file.</summary>
+        /// <summary>Whether this is an in-place update, which keeps the file's id.</summary>
         public bool IsUpdate { get; init; }
 
-        /// <summary>Of an update: the client goes on with this open, which changes what this one wrote.</summary>
+        /// <summary>For an update, the client's next open, which changes the data that this open wrote.</summary>
         public OpenId? Next { get; init; }
 
-        /// <summary>What the directory has given for an open that it had not stored yet; empty: it had.</summary>
+        /// <summary>The directory's receipt for an open that it had not stored yet. Empty for a stored open.</summary>
         internal string Receipt { get; init; } = "";
     }
 
-    /// <summary>The upload ended without its bytes: the open is over, the name is as it was.</summary>
+    /// <summary>Aborts the open of a failed upload. The directory entry stays unchanged.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AbandonOpen(DirectoryId Directory, OpId Op, OpenId Open, FileId File) : IForDirectory;
 
     /// <summary>
-    /// The filesystem has made a replica of the file from others: it is, or stays, one of its places. Accepted for the
-    /// file's current bytes only. Answered as a commit is, and repeated like one.
+    /// Adds or confirms the filesystem as a location after it has restored a replica. Accepted only for the file's
+    /// current version. Responses and retries are the same as for a commit.
     /// </summary>
-    /// <param name="Name">The file's name as it was last known, to find it quickly.</param>
-    /// <param name="Replaces">A place that is lost: the file has it no more.</param>
+    /// <param name="Name">The file's last known name, for a fast lookup.</param>
+    /// <param name="Replaces">A lost location to remove from the file.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AttachReplica(
         DirectoryId Directory,
@@ -69,19 +69,19 @@ public static partial class FstProtocol
         FsId? Replaces
     ) : IForDirectory
     {
-        /// <summary>Of background work: EAGAIN if the places have changed, EBUSY while the file is updated.</summary>
+        /// <summary>For background work: EAGAIN if the locations changed, EBUSY during an update.</summary>
         internal PlaceCondition? Condition { get; init; }
 
-        /// <summary>The file's count of drops, as last heard. Null: the sender is of a release without it.</summary>
+        /// <summary>The file's last known count of replica deletions. Null if sent by an older release.</summary>
         internal ulong? Drops { get; init; }
     }
 
     /// <summary>
-    /// An administrator wants what a replica's bytes are to count in the namespace. Accepted for the file's current
-    /// open and one of its places; answered as a commit is, and not repeated.
+    /// Sets a file's size or checksum to a replica's actual values, at an administrator's request. Accepted only for
+    /// the file's current version and locations. Has the responses of a commit, but is not retried.
     /// </summary>
-    /// <param name="Size">Null: as it is.</param>
-    /// <param name="Checksum">Null: as it is.</param>
+    /// <param name="Size">The new size, or null to keep it.</param>
+    /// <param name="Checksum">The new checksum, or null to keep it.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CorrectFile(
         DirectoryId Directory,
@@ -93,34 +93,34 @@ public static partial class FstProtocol
         Checksum? Checksum
     ) : IForDirectory;
 
-    /// <summary>These files have no bytes on the filesystem any more: the directory may forget them.</summary>
+    /// <summary>Reports that these replicas were deleted, so that the directory can stop tracking them.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReplicaDropped(DirectoryId Directory, OpId Op, FsId Fs, ImmutableArray<FileId> Files)
         : IForDirectory;
 
-    // queries to a directory
+    // Queries to a directory.
 
-    /// <summary>May these replicas stay? At most 1 000 in a message. <see cref="Asked"/> names the question.</summary>
+    /// <summary>Queries whether to keep these replicas, at most 1,000. <see cref="Asked"/> is the query's id.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record WhoOwns(DirectoryId Directory, OpId Asked, FsId Fs, ImmutableArray<Held> Replicas)
         : IForDirectory
     {
         /// <summary>
-        /// The one replica is overwritten if it is unknown, so no attachment that was sent for it may count any more.
+        /// Whether the single replica will be overwritten if unknown, which voids its attach requests in flight.
         /// </summary>
         internal bool IsBeforeOverwrite { get; init; }
     }
 
-    /// <summary>One replica found on disk, complete or not.</summary>
+    /// <summary>Identifies a replica found on disk, complete or not.</summary>
     public readonly record struct Held(FileId File, OpenId Open)
     {
         /// <summary>
-        /// Changes to a file, or its bytes in another layout: they count only if the directory has accepted them.
+        /// Whether this is an update or a layout conversion, which is valid only if the directory accepted it.
         /// </summary>
         public bool IsUpdate { get; init; }
     }
 
-    // replies of a directory
+    // Responses from a directory.
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Committed(OpId Op, FileId File);
@@ -131,22 +131,22 @@ public static partial class FstProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CommitUnknown(OpId Op)
     {
-        /// <summary>Of an attachment: a filesystem that still has the bytes repeats it with this count.</summary>
+        /// <summary>For an attach request, the deletion count to retry with if the data still exists.</summary>
         internal ulong? Drops { get; init; }
     }
 
-    /// <summary>Answers <see cref="AbandonOpen"/> and <see cref="ReplicaDropped"/>.</summary>
+    /// <summary>The response to <see cref="AbandonOpen"/> and <see cref="ReplicaDropped"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Noted(OpId Op);
 
-    /// <summary>Answers <see cref="WhoOwns"/>, in the order of the question.</summary>
+    /// <summary>The response to <see cref="WhoOwns"/>, with verdicts in the order of the query.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Owned(OpId Asked, DirectoryId Directory, ImmutableArray<Ownership> Verdicts)
     {
-        /// <summary>The directory may be older than the disk: a sweep deletes nothing, and asks again.</summary>
+        /// <summary>Whether the directory may be outdated, so that a sweep must retry instead of deleting.</summary>
         internal bool IsDeletionPaused { get; init; }
 
-        /// <summary>After a restore, an upload that is unknown here may have been acknowledged.</summary>
+        /// <summary>Whether the metadata was restored, so that an unknown upload may have been acknowledged.</summary>
         internal bool IsAfterRestore { get; init; }
     }
 
@@ -154,29 +154,29 @@ public static partial class FstProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public enum Ownership
     {
-        /// <summary>The file's record names this filesystem.</summary>
+        /// <summary>Keep the replica: the file's record lists this filesystem.</summary>
         Keep = 1,
 
-        /// <summary>An open that can still be committed: ask again later.</summary>
+        /// <summary>The open can still be committed. Query again later.</summary>
         Wait = 2,
 
-        /// <summary>The file was removed: delete, and tell <see cref="ReplicaDropped"/>.</summary>
+        /// <summary>The file was removed. Delete the replica and send <see cref="ReplicaDropped"/>.</summary>
         Drop = 3,
 
-        /// <summary>The directory knows neither the file nor the open: an upload whose end was not seen was given up,
-        /// but a kept replica belongs to a past that the directory has lost, and stays.</summary>
+        /// <summary>
+        /// The directory has neither the file nor the open. An unfinished upload counts as abandoned, but a committed
+        /// replica is retained, because the directory may have lost its metadata.
+        /// </summary>
         Unknown = 4,
 
-        /// <summary>There is no such directory, and never was in this journal: everything stays as it is.</summary>
+        /// <summary>The directory has never existed in this journal. Leave everything unchanged.</summary>
         Stranger = 5,
 
-        /// <summary>
-        /// An update, or the same file in another layout, that was not accepted: it goes, and the file's bytes stay.
-        /// </summary>
+        /// <summary>An update or layout conversion was not accepted. Discard it and keep the file's data.</summary>
         GivenUp = 6,
     }
 
-    // orders to a filesystem
+    // Commands to a filesystem.
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IOrder
@@ -184,59 +184,54 @@ public static partial class FstProtocol
         FsId Fs { get; }
     }
 
-    /// <summary>
-    /// Look for what earlier runs left, once in each run. <paramref name="Token"/> is that of the master's lease.
-    /// </summary>
+    /// <summary>Starts the sweep, once per run. <paramref name="Token"/> is the master's fencing token.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderSweep(FsId Fs, ulong Token) : IOrder;
 
-    /// <summary>Look at the mount and its label again.</summary>
+    /// <summary>Checks the mount and its label again.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OrderBoot(FsId Fs) : IOrder
     {
-        /// <summary>And at everything that lies there, as after a start.</summary>
+        /// <summary>Whether to also check all files on the disk, as at startup.</summary>
         public bool Sweeps { get; init; }
 
-        /// <summary>The disk was replaced: an empty mount gets the filesystem's label.</summary>
+        /// <summary>Whether the disk was replaced, so that an empty mount receives the filesystem's label.</summary>
         internal bool Relabels { get; init; }
     }
 
     /// <summary>
-    /// Make a replica from those that the capability for reading names, and tell <see cref="AttachReplica"/>. Lost
-    /// orders are given again by whoever wants it.
+    /// Restores a replica from the locations in the read capability, then sends <see cref="AttachReplica"/>. The sender
+    /// is responsible for retries.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RestoreReplica(FsId Fs, string Capability, FsId? Replaces) : IOrder
     {
-        /// <summary>Of several stripes that are ordered at once: which of the missing ones, from 0.</summary>
+        /// <summary>The zero-based index among the missing stripes, when several are requested at once.</summary>
         public uint Ordinal { get; init; }
     }
 
     /// <summary>
-    /// Store a file in another layout: read it with the one capability, write it as the head of the other. Lost orders
-    /// are given again by whoever wants it.
+    /// Converts a file to another layout: reads it with the source capability, and writes it as the head of the target
+    /// capability. The sender is responsible for retries.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ConvertFile(FsId Fs, string Source, string Target) : IOrder;
 
     /// <summary>
-    /// Compare the replica with what the capability for reading says; a bad one is made again from the others that it
-    /// names.
+    /// Verifies a replica against the read capability, and repairs a bad one from the other locations.
     /// </summary>
-    /// <param name="Whole">Read all bytes; else see only whether they are there.</param>
+    /// <param name="Whole">True to read all data; false to check only that it exists.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record VerifyReplica(FsId Fs, string Capability, bool Whole) : IOrder
     {
-        /// <summary>What of the bytes that are found counts from now on. With any, nothing is repaired.</summary>
+        /// <summary>The metadata to correct from the data found. If any is set, nothing is repaired.</summary>
         public Correction Corrects { get; init; }
 
-        /// <summary>Bytes a second that are read at most; 0: as fast as it goes.</summary>
+        /// <summary>The max read rate in bytes per second, or 0 for unlimited.</summary>
         public ulong Rate { get; init; }
     }
 
-    /// <summary>
-    /// Delete these replicas and answer <see cref="ReplicaDropped"/>. Unknown files count as dropped.
-    /// </summary>
+    /// <summary>Deletes replicas and replies <see cref="ReplicaDropped"/>. Unknown files count as deleted.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropReplicas(FsId Fs, DirectoryId Directory, ImmutableArray<FileId> Files) : IOrder;
 }

@@ -6,7 +6,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>The bytes of what directories, filesystems and views say to each other.</summary>
+/// <summary>The wire format of the messages between directories, filesystems and views.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FstWire
 {

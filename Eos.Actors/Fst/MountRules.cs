@@ -6,15 +6,15 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem does when its disk fails, goes away, comes back or takes no more writes.</summary>
+/// <summary>The rules for a filesystem whose disk fails, goes offline, returns or becomes read-only.</summary>
 internal static class MountRules
 {
     private static readonly FsHealth Well = new(BootStatus.Booted, Errno.None, "");
     private static readonly FsHealth ReadOnly = new(BootStatus.Booted, Errno.ReadOnly, "it is mounted read-only");
 
     /// <summary>
-    /// A disk that fails takes no new transfers until it can be attached again. One that is read-only serves readers.
-    /// EAGAIN is a shortage of the process.
+    /// Handles a disk error. A failed disk accepts no new transfers until it is attached again, and a read-only disk
+    /// still serves reads. EAGAIN means that the process is short of resources.
     /// </summary>
     public static FilesystemStep Trouble(
         FilesystemState s,
@@ -31,7 +31,7 @@ internal static class MountRules
         return FilesystemStep.To(next with { NeedsSweep = true }, [.. effects, new FilesystemEffect.Report()]);
     }
 
-    /// <summary>A disk that was away may have come back older, or empty: all of it is compared.</summary>
+    /// <summary>Handles an attach. A disk that was offline may be outdated or empty, so it is rechecked.</summary>
     public static FilesystemStep OnAttached(FilesystemState s, Attached x, FilesystemFacts facts)
     {
         if (x.Refusal is { } refusal)
@@ -53,7 +53,7 @@ internal static class MountRules
             : FilesystemStep.To(next, effects);
     }
 
-    /// <summary>The mount and its label are looked at again; what runs goes on.</summary>
+    /// <summary>Checks the mount and its label again. Running transfers continue.</summary>
     public static FilesystemStep OnBootOrdered(FilesystemState s, OrderBoot x)
     {
         var booting = s with
@@ -67,8 +67,8 @@ internal static class MountRules
     }
 
     /// <summary>
-    /// What the disk has counted puts the running number of replicas right, which knows nothing of lost ones. A sweep
-    /// adds to that number, so it has to end first.
+    /// Handles a measurement. The disk's own count corrects the running replica count, which misses lost replicas. A
+    /// running sweep adds to that count, so the correction waits until it ends.
     /// </summary>
     public static FilesystemStep OnMeasured(FilesystemState s, Measured x)
     {
@@ -84,12 +84,12 @@ internal static class MountRules
         return FilesystemStep.To(next, new FilesystemEffect.Report());
     }
 
-    /// <summary>The instance does not count it: it was removed, or its number is another disk's.</summary>
+    /// <summary>Checks whether the filesystem was unregistered, or its id belongs to another disk.</summary>
     public static bool IsOut(FilesystemState s, FilesystemFacts facts) =>
         s.Configured.IsUnregistered
         || (s.Configured[FsConfiguration.UuidKey] is { Length: > 0 } uuid && uuid != facts.Identity.Uuid);
 
-    /// <summary>Its node stops, its count of replicas is right, and no write or deletion is under way.</summary>
+    /// <summary>Checks for a clean shutdown: an accurate replica count, and no running write or deletion.</summary>
     public static bool EndsClean(FilesystemState s) =>
         s is { IsLeaving: true, HasSwept: true, NeedsSweep: false, Doubts: 0, Unsummed: 0, FailedFolds.IsEmpty: true }
         && s.Health == Well
@@ -105,7 +105,7 @@ internal static class MountRules
             WasAway = s.WasAway || refusal.Why is Errno.NoDevice or Errno.NoEntry,
         };
 
-    /// <summary>Has the disk compared with the namespace. Another sweep begins only when the last has ended.</summary>
+    /// <summary>Requests a comparison with the namespace, and starts a sweep if the last one has ended.</summary>
     private static FilesystemStep Compare(FilesystemState s)
     {
         var doubted = s with { Doubts = s.Doubts + 1 };

@@ -3,101 +3,101 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem does with one replica or stripe. Append only.</summary>
+/// <summary>An operation of a filesystem on a replica or stripe. New values may only be appended.</summary>
 internal enum OrderKind
 {
-    /// <summary>Compares size and record with the namespace, and reads no byte.</summary>
+    /// <summary>Compares the size and record with the namespace, without reading data.</summary>
     Look = 1,
 
-    /// <summary>Reads all bytes and compares them. Nothing is repaired.</summary>
+    /// <summary>Reads and verifies all data, without repairing it.</summary>
     Verify = 2,
 
-    /// <summary>Makes a copy from the places that the capability names, and has the directory add it.</summary>
+    /// <summary>Copies the data from the capability's locations, and registers the copy with the directory.</summary>
     Copy = 3,
 
-    /// <summary>Verifies its own copy, and makes a bad one again.</summary>
+    /// <summary>Verifies the local copy, and restores it if it is bad.</summary>
     Repair = 4,
 
-    /// <summary>Stores the file in another layout, as the head of the new places.</summary>
+    /// <summary>Stores the file in another layout, acting as the head of the new locations.</summary>
     Convert = 5,
 
-    /// <summary>Tells the records of the files with higher numbers than the order's. It has no capability.</summary>
+    /// <summary>Lists the records of files with ids above the given one. Needs no capability.</summary>
     List = 6,
 
-    /// <summary>Computes missing stripes, and sends them to their new places. Accepted from format 5 on.</summary>
+    /// <summary>Computes missing stripes and sends them to their new locations. Requires format 5.</summary>
     Rebuild = 7,
 }
 
-/// <summary>What is wrong with a replica or stripe. Append only.</summary>
+/// <summary>The kind of fault found in a replica or stripe. New values may only be appended.</summary>
 internal enum CopyFault
 {
     None = 0,
     Missing = 1,
 
-    /// <summary>The bytes have another length than their record.</summary>
+    /// <summary>The length of the data differs from its record.</summary>
     DiskSize = 2,
 
-    /// <summary>The bytes have another checksum than their record, or can't be read.</summary>
+    /// <summary>The checksum of the data differs from its record, or the data is unreadable.</summary>
     DiskChecksum = 3,
 
-    /// <summary>The record has another size than the namespace.</summary>
+    /// <summary>The size in the record differs from the namespace.</summary>
     NamespaceSize = 4,
 
-    /// <summary>The record has another checksum than the namespace.</summary>
+    /// <summary>The checksum in the record differs from the namespace.</summary>
     NamespaceChecksum = 5,
 
-    /// <summary>Only the checksums of the blocks differ.</summary>
+    /// <summary>Only the block checksums differ.</summary>
     BlockChecksum = 6,
 
-    /// <summary>A stripe is damaged, or belongs to another layout.</summary>
+    /// <summary>The stripe is corrupt or belongs to another layout.</summary>
     Stripe = 7,
 
-    /// <summary>Its filesystem is offline, so nobody could look.</summary>
+    /// <summary>The filesystem is offline, so the copy could not be checked.</summary>
     Offline = 8,
 }
 
 /// <summary>
-/// An order that has one result. Its sender repeats it until the <see cref="OrderResult"/> comes; a repetition starts
-/// nothing twice.
+/// A command for one replica or stripe. The sender repeats it until it receives the <see cref="OrderResult"/>; a repeat
+/// does not start the work again.
 /// </summary>
-/// <param name="Capability">For reading the file. It names all sources.</param>
+/// <param name="Capability">A read capability that lists all sources of the file.</param>
 internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId File, string Capability)
     : FstProtocol.IOrder
 {
-    /// <summary>Of the master's lease: orders of an earlier master are refused. 0: a command gives the order.</summary>
+    /// <summary>The master's fencing token; older tokens are rejected. 0 if sent by an admin command.</summary>
     public ulong Token { get; init; }
 
-    /// <summary>The work is given up when the order is not repeated for this long. Zero: it runs to its end.</summary>
+    /// <summary>The work is canceled if the command is not repeated within this time. Zero means never.</summary>
     public TimeSpan Lease { get; init; }
 
-    /// <summary>Of a copy: the place that it takes over.</summary>
+    /// <summary>For a copy, the location that it replaces.</summary>
     public FsId? Replaces { get; init; }
 
-    /// <summary>Of several stripes that are ordered at once: which of the missing ones, from 0.</summary>
+    /// <summary>The zero-based index among the missing stripes, when several are requested at once.</summary>
     public uint Ordinal { get; init; }
 
-    /// <summary>Of a copy: the directory accepts it only on this condition.</summary>
+    /// <summary>For a copy, the condition under which the directory accepts it.</summary>
     public PlaceCondition? Condition { get; init; }
 
-    /// <summary>Of a conversion: a capability to write the file. Of a rebuild: a line with one per stripe.</summary>
+    /// <summary>The write capability of a conversion, or one line per stripe for a rebuild.</summary>
     public string Target { get; init; } = "";
 
-    /// <summary>Of a list: how many records at most.</summary>
+    /// <summary>For a list, the max number of records.</summary>
     public uint Limit { get; init; }
 
-    /// <summary>Of a look or a verification: the filesystem begins to repair what it finds bad.</summary>
+    /// <summary>For a check or verification, whether the filesystem starts to repair a bad copy.</summary>
     public bool IsRepair { get; init; }
 
-    /// <summary>Of a verification: bytes a second at most; 0: as fast as it goes.</summary>
+    /// <summary>For a verification, the max read rate in bytes per second, or 0 for unlimited.</summary>
     public ulong Rate { get; init; }
 
-    /// <summary>Of a verification: what of the bytes that are found counts from now on.</summary>
+    /// <summary>For a verification, the metadata to correct from the data found.</summary>
     public FstProtocol.Correction Corrects { get; init; }
 }
 
-/// <summary>When a directory lets background work change the places of a file.</summary>
-/// <param name="Places">The file must still have exactly these, so that no job has its effect twice.</param>
-/// <param name="YieldFor">An update that began less than this ago goes first.</param>
+/// <summary>The condition under which a directory lets background work change a file's locations.</summary>
+/// <param name="Places">The exact locations that the file must still have, so that no job applies twice.</param>
+/// <param name="YieldFor">An update that started less than this long ago takes priority.</param>
 internal sealed record PlaceCondition(ImmutableArray<FsId> Places, TimeSpan YieldFor)
 {
     public bool Equals(PlaceCondition? other) =>
@@ -106,28 +106,28 @@ internal sealed record PlaceCondition(ImmutableArray<FsId> Places, TimeSpan Yiel
     public override int GetHashCode() => HashCode.Combine(Places.Length, YieldFor);
 }
 
-/// <summary>Answers a <see cref="ReplicaOrder"/>.</summary>
-/// <param name="Why">None: it is done. A copy that is found bad is no failure of the order.</param>
+/// <summary>The response to a <see cref="ReplicaOrder"/>.</summary>
+/// <param name="Why">The errno, or <c>None</c> on success. Finding a bad copy is not an error.</param>
 internal sealed record OrderResult(FsId Fs, OpId Id, FileId File, Errno Why, string Text)
 {
-    /// <summary>Not the result yet: the filesystem has the order.</summary>
+    /// <summary>Whether this only acknowledges the command, and the result is still to come.</summary>
     public bool IsPending { get; init; }
 
     public CopyFault Fault { get; init; }
 
-    /// <summary>Which stripe lies there; null: a replica, or nothing.</summary>
+    /// <summary>The index of the stripe found, or null for a replica or missing data.</summary>
     public int? Stripe { get; init; }
 
-    /// <summary>Bytes that lie there.</summary>
+    /// <summary>The length of the data found, in bytes.</summary>
     public ulong Length { get; init; }
 
-    /// <summary>The part of the length for which a copy needs no free space. 0 from older nodes.</summary>
+    /// <summary>The bytes of the length that are holes, for which a copy needs no space. 0 from older nodes.</summary>
     public ulong HoleBytes { get; init; }
 
-    /// <summary>Of a list: without the checksums of their blocks.</summary>
+    /// <summary>For a list, the records, without block checksums.</summary>
     public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
 
-    /// <summary>Of a list: all replicas of the filesystem, with those being written. 0 from older nodes.</summary>
+    /// <summary>For a list, the total replica count, including those being written. 0 from older nodes.</summary>
     public ulong Replicas { get; init; }
 
     public bool IsDone => Why == Errno.None && !IsPending;

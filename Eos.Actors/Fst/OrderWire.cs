@@ -3,7 +3,7 @@ using Eos.Wire;
 
 namespace Eos.Fst;
 
-/// <summary>The bytes of orders that are answered.</summary>
+/// <summary>The wire format of replica commands and their results.</summary>
 internal static class OrderWire
 {
     public static readonly Shape<PlaceCondition> Condition = new(

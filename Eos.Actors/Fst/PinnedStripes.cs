@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The stripes that a filesystem keeps open for readers, so that they can read on after the file was appended to,
-/// replaced or removed. Only requests with the id of a pin see its stripe. Safe for concurrent use.
+/// Keeps stripes open for readers, so that they can continue after the file is appended to, replaced or removed. Only
+/// requests with a pin's id see its stripe. Thread-safe.
 /// </summary>
 internal sealed class PinnedStripes
 {
@@ -25,7 +25,7 @@ internal sealed class PinnedStripes
         throw new DiskFault(Errno.Busy, $"the stripe of file {key.File} is pinned already");
     }
 
-    /// <summary>Null: the request has no pin here.</summary>
+    /// <summary>Opens the pinned stripe, or returns null if the request has no pin on this filesystem.</summary>
     public IStoredBytes? Open(ChainGrant grant) =>
         grant.Pin is not null && _pins.TryGetValue(KeyOf(grant), out var pin) ? new View(pin) : null;
 
@@ -37,7 +37,7 @@ internal sealed class PinnedStripes
         private readonly Lock _lock = new();
         private readonly Action<Pin> _closed;
 
-        /// <summary>An append divides the last group into other cells, so the last block stays in memory.</summary>
+        /// <summary>The last block, cached because an append changes the cells of the last group.</summary>
         private readonly byte[] _tail;
         private bool _isClosed;
 
@@ -88,12 +88,12 @@ internal sealed class PinnedStripes
             }
             catch (DiskFault)
             {
-                return []; // a read of that block reports the damage
+                return []; // A later read of this block reports the corruption.
             }
         }
     }
 
-    /// <summary>Disposing it leaves the stripe open.</summary>
+    /// <summary>A view of a pinned stripe. Disposing the view leaves the stripe open.</summary>
     private sealed class View(Pin pin) : IStoredBytes
     {
         public ReplicaRecord Record => pin.Stored.Head;

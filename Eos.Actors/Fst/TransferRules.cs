@@ -5,13 +5,13 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>Which transfers may begin, and how an upload becomes a replica.</summary>
+/// <summary>Decides which transfers may start, and how an upload becomes a replica.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TransferRules
 {
     /// <summary>
-    /// Refused: EAGAIN while booting, ENODEV when the disk fails, EROFS and EACCES by configuration. Whether there is
-    /// room the disk says.
+    /// Starts a transfer. Fails with EAGAIN while booting, ENODEV if the disk has failed, and EROFS or EACCES if the
+    /// configuration forbids it. The disk checks the free space.
     /// </summary>
     public static FilesystemStep Begin(FilesystemState s, Capability c, FilesystemFacts facts)
     {
@@ -28,7 +28,7 @@ public static class TransferRules
         );
     }
 
-    /// <summary>EROFS is final, so the head ends the open. Otherwise a drain would wait for that writer.</summary>
+    /// <summary>Rejects a transfer. EROFS is final, so the head ends the open to avoid blocking a drain.</summary>
     private static FilesystemStep Refuse(FilesystemState s, Capability c, Refusal refusal, FilesystemFacts facts)
     {
         var reply = new FilesystemEffect.Reply(new NotBegun(refusal));
@@ -43,8 +43,8 @@ public static class TransferRules
         c.Operation == CapabilityOperation.Write && c.Locations.FirstOrDefault() == facts.Identity.Id;
 
     /// <summary>
-    /// Sends the commit. A transfer of an earlier life of the actor is not known: no commit was sent for it, so its
-    /// bytes can go.
+    /// Sends the commit. A transfer from before the actor restarted is unknown and was never committed, so its data is
+    /// discarded.
     /// </summary>
     public static FilesystemStep Finish(FilesystemState s, Finish x, FilesystemFacts facts)
     {
@@ -118,7 +118,8 @@ public static class TransferRules
         };
 
     /// <summary>
-    /// A transfer is over. The head of a write that left nothing tells the directory, once; the open expires anyway.
+    /// Ends a transfer. The head of an uncommitted write abandons the open, without retries, since the open expires
+    /// anyway.
     /// </summary>
     public static FilesystemStep End(FilesystemState s, TransferId id, FilesystemFacts facts)
     {
@@ -148,7 +149,8 @@ public static class TransferRules
             : FilesystemStep.To(s);
 
     /// <summary>
-    /// An attachment gets the file's count of drops only while it is unanswered: so long nothing deletes its bytes.
+    /// Resends an attach with the file's drop count, but only while it is pending, which protects its data from
+    /// deletion.
     /// </summary>
     internal static FilesystemStep OnUnknown(FilesystemState s, FstProtocol.CommitUnknown x, FilesystemFacts facts)
     {
@@ -170,8 +172,8 @@ public static class TransferRules
     }
 
     /// <summary>
-    /// A repetition may be refused though the first try was accepted: the file may have gone on to another directory
-    /// meanwhile.
+    /// Handles a rejected commit. A retry may be rejected although the first attempt succeeded, because the file may
+    /// have moved to another directory in between.
     /// </summary>
     public static FilesystemStep OnRefused(FilesystemState s, FstProtocol.CommitRefused x, FilesystemFacts facts)
     {
@@ -188,9 +190,7 @@ public static class TransferRules
         return FilesystemStep.To(state, [.. step.Effects, abandon]);
     }
 
-    /// <summary>
-    /// Nothing will come of the open: the directory need not keep it, nor room for it, until it expires.
-    /// </summary>
+    /// <summary>Ends an unused open, so that the directory frees its reserved space before it expires.</summary>
     private static (FilesystemState State, FilesystemEffect Effect) Abandon(
         FilesystemState s,
         Capability c,
@@ -208,13 +208,13 @@ public static class TransferRules
     }
 
     /// <summary>
-    /// The directory has the file, so it is stored, also if the disk would not rename: the bytes are readable where
-    /// they are, and the sweep renames.
+    /// Reports a committed upload as stored, even if the rename on the disk failed: the data is readable under its
+    /// temporary name, and the sweep renames it.
     /// </summary>
     public static FilesystemStep OnKept(FilesystemState s, Kept x, FsId fs)
     {
         var answer = new FilesystemEffect.Answer(x.Transfer, new Stored(x.Transfer));
-        var gone = x.Refusal?.Why == Errno.NoEntry; // removed again before it was kept
+        var gone = x.Refusal?.Why == Errno.NoEntry; // The file was removed before it was finalized.
         var transfer = s.Transfers.GetValueOrDefault(x.Transfer);
         var counted = transfer is not null && WasThere(transfer, fs);
         var next = s with
@@ -228,11 +228,11 @@ public static class TransferRules
             : FilesystemStep.To(next, answer);
     }
 
-    /// <summary>The replica was updated, or made again where it was.</summary>
+    /// <summary>Checks whether the transfer updated or repaired a replica that this filesystem had.</summary>
     private static bool WasThere(Transfer transfer, FsId fs) =>
         transfer.Capability.Updates is not null || (transfer.Restores && transfer.Capability.Locations.Contains(fs));
 
-    /// <summary>Sends again, under the same operation id, every commit that was not answered for a while.</summary>
+    /// <summary>Resends, with the same operation id, each commit that has not been answered in time.</summary>
     public static (FilesystemState State, ImmutableArray<FilesystemEffect> Effects) Repeat(
         FilesystemState s,
         FilesystemFacts facts
@@ -250,7 +250,7 @@ public static class TransferRules
         );
     }
 
-    /// <summary>Whether a transfer of now writes these bytes.</summary>
+    /// <summary>Checks whether a running transfer writes the data of this file and open.</summary>
     public static bool Uses(FilesystemState s, FstProtocol.Held held) =>
         s.Transfers.Values.Any(transfer =>
             transfer.Writes && transfer.Capability.File == held.File && transfer.Capability.Open == held.Open
@@ -278,13 +278,13 @@ public static class TransferRules
                 : new Refusal(Errno.AccessDenied, $"filesystem {fs} is {facts.StatusOf(s)}");
         if (s.Memory.Drops.ContainsKey(c.File) || (c.MayReturn && s.Returns.Doubted.ContainsKey(c.File)))
             return new Refusal(Errno.Busy, $"filesystem {fs} has orders to delete file {c.File}");
-        // the refusal of the earlier one would discard the bytes of both
+        // If the earlier copy were rejected, the data of both copies would be discarded.
         if (
             c.Operation == CapabilityOperation.Restore
             && s.Transfers.Values.Any(other => other.Restores && other.Capability.File == c.File)
         )
             return new Refusal(Errno.Busy, $"filesystem {fs} is making a copy of file {c.File}");
-        // An update keeps the bytes that it changes. If their repair were then refused, nobody would delete them.
+        // An update finalizes the data that it changes. If the repair were then rejected, that data would leak.
         if (c.Updates is not null && s.Transfers.Values.Any(other => IsUnacceptedRepair(other, c.File, fs)))
             return new Refusal(Errno.TryAgain, $"the repair of file {c.File} is not accepted yet");
         if (DiscardRules.Hinders(s, c))
@@ -292,7 +292,7 @@ public static class TransferRules
         if (s.Health.Error == Errno.ReadOnly)
             return new Refusal(Errno.ReadOnly, $"filesystem {fs}: {s.Health.Text}");
 
-        // A filesystem that takes no new files still updates the copies that it serves.
+        // A filesystem that accepts no new files still updates its existing copies.
         var isUpdate = c is { Operation: CapabilityOperation.Write, Updates: not null };
         return facts.StatusOf(s) < (isUpdate ? FstProtocol.ConfigStatus.GroupDrain : FstProtocol.ConfigStatus.WriteOnce)
             ? new Refusal(Errno.ReadOnly, $"filesystem {fs} is {facts.StatusOf(s)}")

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Gateway;
 
 /// <summary>
-/// How much runs at once. A request over a limit waits; one over the limit of waiting is not heard, and its client, who
-/// repeats it ever more slowly, is slowed down. Nothing is lost by that. Mutable; belongs to one gateway.
+/// Limits concurrent requests. A request over a limit is queued. If the queue is full, the request is dropped, and its
+/// client retries with backoff, so nothing is lost. Mutable; owned by one gateway.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaiting)
@@ -17,11 +17,11 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
     public int Running => _running.Count;
     public int Waiting => _waiting.Count;
 
-    /// <summary>Requests that were not heard.</summary>
+    /// <summary>The number of requests that were dropped because the queue was full.</summary>
     public ulong Overflow { get; private set; }
 
-    /// <summary>True: run it now.</summary>
-    /// <param name="client">Whoever the limit for one client counts for.</param>
+    /// <summary>Returns true if the request may run now. Otherwise queues or drops it.</summary>
+    /// <param name="client">The key for the per-client limit.</param>
     public bool Enter(OpId op, object client, T request)
     {
         if (HasRoom(client))
@@ -43,7 +43,7 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
         return false;
     }
 
-    /// <summary>One request has ended. Returns those that may run now, already counted.</summary>
+    /// <summary>Ends a request. Returns the queued requests that may start, already counted as running.</summary>
     public IEnumerable<T> Leave(OpId op)
     {
         if (!_running.Remove(op, out var client))
@@ -63,7 +63,7 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
         }
     }
 
-    /// <summary>It is not wanted any more; if it runs already, it is another's to end it.</summary>
+    /// <summary>Removes an abandoned request from the queue. A running request is not affected.</summary>
     public void Forget(OpId op)
     {
         for (var node = _waiting.First; node is not null; node = node.Next)

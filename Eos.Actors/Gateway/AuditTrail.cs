@@ -11,8 +11,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>One line of the audit log.</summary>
-/// <param name="Operation">EOS's name for it.</param>
-/// <param name="Account">The name by which the client has proved who it is.</param>
+/// <param name="Operation">The name of the operation in EOS.</param>
+/// <param name="Account">The name under which the client authenticated.</param>
 internal sealed record AuditRecord(
     string Operation,
     string Path,
@@ -27,13 +27,13 @@ internal sealed record AuditRecord(
     public const string Read = "READ",
         List = "LIST";
 
-    /// <summary>The new name, or where a link points.</summary>
+    /// <summary>The new path of a rename, or the target of a link.</summary>
     public string Target { get; init; } = "";
 
-    /// <summary>What was asked for: a mode, an owner, attributes.</summary>
+    /// <summary>The requested values, such as a mode, an owner or attributes.</summary>
     public ImmutableArray<KeyValuePair<string, string>> After { get; init; } = [];
 
-    /// <summary>The path ends with an S3 key, which may look like a reserved name.</summary>
+    /// <summary>Whether the path ends with an S3 key, which may resemble a reserved name.</summary>
     public bool IsOfKey { get; init; }
 
     public string Trace { get; init; } = "";
@@ -41,8 +41,8 @@ internal sealed record AuditRecord(
     public Instant At { get; init; }
 }
 
-/// <summary>Tells the audit log of a gateway's requests that have succeeded.</summary>
-/// <param name="log">Null: there is none.</param>
+/// <summary>Sends a gateway's successful requests to the audit log.</summary>
+/// <param name="log">The audit log actor, or null if auditing is off.</param>
 internal sealed class AuditTrail(IActorRef? log)
 {
     private const string Publish = "PUBLISH";
@@ -70,9 +70,7 @@ internal sealed class AuditTrail(IActorRef? log)
             log!.Tell(visible);
     }
 
-    /// <summary>
-    /// The steps of an unfinished upload have no records. Its last one has those of any other upload.
-    /// </summary>
+    /// <summary>Hides the steps of an unfinished upload, and logs its last step as an ordinary upload.</summary>
     public static AuditRecord[] Visible(AuditRecord record) =>
         record switch
         {
@@ -89,7 +87,7 @@ internal sealed class AuditTrail(IActorRef? log)
             _ => IsUnfinished(record.Path) ? [] : [record],
         };
 
-    /// <summary>Null: it is not audited.</summary>
+    /// <summary>Returns the audit record for a request, or null if the request is not audited.</summary>
     public static AuditRecord? RecordOf(IRequest request, VirtualIdentity who)
     {
         var path = request is KeyProtocol.IKeyRequest { At: var at }

@@ -9,9 +9,8 @@ using Eos.Operations;
 namespace Eos.Gateway;
 
 /// <summary>
-/// What is proved of a claim. By remoting only holders of the client key reach a gateway; who comes by another endpoint
-/// of
-/// a node has that endpoint's ticket, or is nobody.
+/// Authenticates the identity that a client states. Only holders of the client key can reach a gateway by remoting. A
+/// caller from any other endpoint needs that endpoint's ticket, or is anonymous.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClaimRules
@@ -22,7 +21,7 @@ public static class ClaimRules
 
     internal const string WrongPassword = Admin.LoginVerbs.WrongPassword;
 
-    /// <param name="key">What tickets are signed by.</param>
+    /// <param name="key">The key that signs tickets.</param>
     public static (Credentials Credentials, Refusal? Refusal) Proved(
         GatewayProtocol.Claim c,
         UserBook users,
@@ -30,7 +29,7 @@ public static class ClaimRules
         Instant now
     ) => Proved(c, users, c.Ticket.Length == 0 ? null : SignedTicket.Open(c.Ticket, key, now));
 
-    /// <summary>The same while keys are changed: tickets of both count.</summary>
+    /// <summary>Verifies a claim, accepting tickets of both keys during a key rotation.</summary>
     internal static (Credentials Credentials, Refusal? Refusal) Proved(
         GatewayProtocol.Claim c,
         UserBook users,
@@ -38,7 +37,7 @@ public static class ClaimRules
         Instant now
     ) => Proved(c, users, c.Ticket.Length == 0 ? null : SignedTicket.Open(c.Ticket, keys, now));
 
-    /// <summary>Who that is, by whatever it has shown, unless that is revoked.</summary>
+    /// <summary>Maps a claim to an identity, or returns an error if its credentials are invalid.</summary>
     internal static Mapped Identify(
         GatewayProtocol.Claim c,
         VidBook book,
@@ -60,14 +59,14 @@ public static class ClaimRules
         return new Mapped(who with { Lineage = lineage }, Lineage.Validate(lineage, instance));
     }
 
-    /// <summary>The caller of an open file, unless the credential has ended since the open.</summary>
+    /// <summary>Checks that the credentials that opened a file have not been revoked since.</summary>
     internal static Mapped Revalidate(Mapped holder, InstanceState instance) =>
         holder with
         {
             Refusal = holder.Refusal ?? Lineage.Validate(holder.Who.Lineage, instance),
         };
 
-    /// <summary>An older token counts as one of the first credentials of its issuer and of its owner.</summary>
+    /// <summary>Returns a token's lineage. An older token gets generation 0 of its issuer and owner.</summary>
     private static string LineageOf(EosToken token, UserBook users) =>
         token.Lineage.Length > 0
             ? token.Lineage
@@ -147,7 +146,7 @@ public static class ClaimRules
         Mapped No(Refusal why) => new(VirtualIdentity.Nobody(c.Host, PlainText.OneLine(c.App)), why);
     }
 
-    /// <param name="check">Null: there is no ticket.</param>
+    /// <param name="check">The result of verifying the ticket, or null if there is no ticket.</param>
     private static (Credentials Credentials, Refusal? Refusal) Proved(
         GatewayProtocol.Claim c,
         UserBook users,
@@ -187,7 +186,7 @@ public static class ClaimRules
             );
     }
 
-    /// <summary>Tools of the grid put the value of an HTTP header into a URL: `authz=Bearer%20zteos64%3A…`.</summary>
+    /// <summary>Unwraps a token that a grid tool passed in a URL as <c>authz=Bearer%20zteos64%3A…</c>.</summary>
     internal static string BareToken(string given)
     {
         const string scheme = "Bearer ";

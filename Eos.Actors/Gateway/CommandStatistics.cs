@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>How often each command ran and how long it took. Mutable; belongs to one gateway.</summary>
+/// <summary>Records how often each command ran and how long it took. Mutable; owned by one gateway.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CommandStatistics
 {
@@ -14,8 +14,8 @@ public sealed class CommandStatistics
     private readonly Dictionary<string, ulong> _ever = new(StringComparer.Ordinal);
     private readonly OwnerStatistics _owners = new();
 
-    /// <param name="who">Whose it was; null: nobody's.</param>
-    /// <param name="isDone">It was not refused.</param>
+    /// <param name="who">The caller, or null if there is none.</param>
+    /// <param name="isDone">Whether the command succeeded.</param>
     public void Add(string command, Instant now, TimeSpan took, Caller? who = null, bool isDone = true)
     {
         if (who is not null)
@@ -27,10 +27,10 @@ public sealed class CommandStatistics
         row.Add(now.Seconds, took.TotalMilliseconds);
     }
 
-    /// <summary>How many were done since this gateway began, whatever was forgotten.</summary>
+    /// <summary>Returns how often a command succeeded since the gateway started, ignoring resets.</summary>
     public ulong Total(string command) => _ever.GetValueOrDefault(command);
 
-    /// <summary>Counts from nothing again.</summary>
+    /// <summary>Resets the statistics, except for <see cref="Total"/>.</summary>
     public void Clear()
     {
         _rows.Clear();
@@ -38,8 +38,8 @@ public sealed class CommandStatistics
     }
 
     /// <summary>
-    /// What `ns stat -m` prints: one record for all commands together, one a command, then users and groups, then
-    /// applications, where they are wanted.
+    /// Returns the records of <c>ns stat -m</c>: a summary of all commands, one record per command, and optionally the
+    /// records of users, groups and applications.
     /// </summary>
     public ImmutableArray<GatewayProtocol.AdminRecord> Records(Instant now, bool byOwner, bool byApp)
     {
@@ -69,7 +69,7 @@ public sealed class CommandStatistics
     private static GatewayProtocol.AdminRecord All =>
         GatewayProtocol.AdminRecord.Empty.Add("uid", "all").Add("gid", "all");
 
-    /// <summary>One row a command, in the order of their names.</summary>
+    /// <summary>Returns one row per command, sorted by name.</summary>
     public ImmutableArray<GatewayProtocol.CommandCounts> Read(Instant now) =>
         [.. _rows.Select(r => r.Value.Read(r.Key, now.Seconds))];
 

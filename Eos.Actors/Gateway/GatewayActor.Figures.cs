@@ -9,7 +9,7 @@ using Eos.Operations;
 
 namespace Eos.Gateway;
 
-/// <summary>What a gateway tells of itself to its own operations.</summary>
+/// <summary>Provides the gateway's statistics to its operations.</summary>
 public sealed partial class GatewayActor
 {
     private readonly long _bornWith = Virtual();
@@ -68,7 +68,7 @@ public sealed partial class GatewayActor
         return process.VirtualMemorySize64;
     }
 
-    /// <summary>Bytes of the process that it shares with others, by Linux; 0 elsewhere.</summary>
+    /// <summary>Returns the process's shared memory in bytes on Linux, and 0 elsewhere.</summary>
     private static ulong Shared()
     {
         const string Figures = "/proc/self/statm";
@@ -81,7 +81,7 @@ public sealed partial class GatewayActor
             : 0;
     }
 
-    /// <summary>Files are kept by their directories, not here: their cache has no size of its own.</summary>
+    /// <summary>Returns the <c>ns.*</c> metrics. The file cache reports 0, as directories hold the files.</summary>
     private ImmutableSortedDictionary<string, string> Figures()
     {
         var (occupancy, size) = _cache.Figures;

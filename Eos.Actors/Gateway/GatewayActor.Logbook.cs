@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// The logbook: what was asked with a comment is written to this node's log, with who asked, what became of it and why
-/// it was wanted. `rtlog` finds it by the word logbook.
+/// Writes each request that has a comment to the node's log, with the caller, the result and the comment. <c>rtlog</c>
+/// finds these entries by the word logbook.
 /// </summary>
 public sealed partial class GatewayActor
 {

@@ -5,7 +5,7 @@ using Eos.Operations;
 
 namespace Eos.Gateway;
 
-/// <summary>Numbers for new files and directories, which it keeps in stock for its workers.</summary>
+/// <summary>Keeps a pool of ids for new files and directories, and hands them out to workers.</summary>
 public sealed partial class GatewayActor
 {
     private void Stock(IdProtocol.BlockTaken block)
@@ -27,9 +27,7 @@ public sealed partial class GatewayActor
         Fetch(counter, stock.Ask(_ops));
     }
 
-    /// <summary>
-    /// Asks for what is low, and again for what has not come: the question or the answer may be lost.
-    /// </summary>
+    /// <summary>Requests an id block for each low pool, and resends requests that may have been lost.</summary>
     private void FetchAgain()
     {
         foreach (var (counter, (stock, _)) in _numbers)

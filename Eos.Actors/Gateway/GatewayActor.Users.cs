@@ -11,9 +11,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Whom the gateway's node knows. The files name users and groups that commands speak of. Who calls, and which groups
-/// he is in, the system is asked for: a user's first requests wait until it has answered, later ones only start a
-/// question again, once in each reading of the files.
+/// Tracks the node's users. Names in commands are resolved from the passwd and group files. Callers and their groups
+/// are looked up in the system: a user's first requests wait for the result, and later requests only trigger a refresh,
+/// at most once per reload of the files.
 /// </summary>
 public sealed partial class GatewayActor
 {
@@ -31,7 +31,7 @@ public sealed partial class GatewayActor
         Receive<UserBook>(files =>
         {
             foreach (var uid in _staleCallers)
-                _knownCallers.Remove(uid); // they have not come since the last reading
+                _knownCallers.Remove(uid); // No request since the last reload.
             _staleCallers.Clear();
             _staleCallers.UnionWith(_knownCallers.Keys);
             Volatile.Write(
@@ -58,7 +58,7 @@ public sealed partial class GatewayActor
         return mapped;
     }
 
-    /// <summary>Who that is, by the rules of the instance.</summary>
+    /// <summary>Maps a claim to an identity according to the instance's rules.</summary>
     private Mapped Identify(Claim c)
     {
         var users = _users ?? UserBook.Empty;
@@ -79,7 +79,7 @@ public sealed partial class GatewayActor
             HandleRequest(request, client);
     }
 
-    /// <summary>True: the request waits until the system has said who its caller is.</summary>
+    /// <summary>Defers the request and returns true if its caller must first be looked up.</summary>
     private bool WaitsForUser(IRequest request, IActorRef client)
     {
         var uid = UidOf(request.Head.Claim);
@@ -98,7 +98,7 @@ public sealed partial class GatewayActor
         return true;
     }
 
-    /// <summary>The command line claims to be root, also where its ticket says who it is.</summary>
+    /// <summary>Returns the caller's uid. The command line claims root even if its ticket names a user.</summary>
     private uint UidOf(Claim claim)
     {
         if (claim.Login.Length > 0 || LoginText.IsOne(claim.Token) || Macaroon.IsOne(ClaimRules.BareToken(claim.Token)))

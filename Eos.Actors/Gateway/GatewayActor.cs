@@ -16,8 +16,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// The endpoint of one node: admits requests, runs each in a worker of its own, answers by itself what needs no
-/// directory.
+/// Accepts client requests on one node. It admits them, runs each in its own worker, and directly answers those that
+/// need no directory.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class GatewayActor : ReceiveActor, IWithTimers
@@ -73,11 +73,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _hostNames = new(MaxSessions, host => HostNames.ResolveAsync(host).PipeTo(Self));
         _toMake = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
 
-        Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.Keeper.Forward); // it must not use up a worker
+        Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.Keeper.Forward); // Must not occupy a worker.
         var relay = parts.Roster is null ? ActorRefs.Nobody : Context.ActorOf(HomeRelay.Props(parts), HomeRelay.Name);
         Receive<IRequest>(request => HomeRelay.Takes(request, Sender, parts.Roster), relay.Forward);
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
-        Receive<IRequest>(_ => { }); // not ready: the client repeats
+        Receive<IRequest>(_ => { }); // Not ready yet; the client retries.
         Receive<GatewaySignals.RunForService>(RunForService);
         Receive<Acknowledge>(a => _workers.GetValueOrDefault(a.Op, relay).Forward(a));
         Receive<Abandon>(a =>
@@ -94,7 +94,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         Receive<InstanceProtocol.Published>(p =>
         {
             Volatile.Write(ref _instance, p.State);
-            // whoever changed it sees it with the next request
+            // The caller that made the change must see it in its next request.
             Volatile.Write(ref _view, _view.AtLeast(ViewConfiguration.Parse(p.State)));
             _vid = VidBook.Parse(p.State.Section(VidBook.Section));
             _access = AccessBook.Parse(p.State);
@@ -133,8 +133,8 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>
-    /// Not before a first view: without one every upload would be told that there is no filesystem. Not before the
-    /// configuration: without it paths would mean something else.
+    /// Whether the gateway accepts requests. Without a first view, every upload would fail for lack of a filesystem,
+    /// and without the configuration, paths would resolve differently.
     /// </summary>
     private bool IsServing => _toMake.Count == 0 && _hasView && _instance is not null && _users is not null;
 
@@ -155,7 +155,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         MakeNext();
     }
 
-    /// <summary>What is the same for all requests.</summary>
+    /// <summary>Creates the part of the operation context that all requests share.</summary>
     private OperationFacts FactsOf(GatewayParts parts) =>
         new(
             parts.Settings,
@@ -265,7 +265,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _workers[run.Op].Tell(run);
     }
 
-    /// <summary>What the rules of access say before anything else; null: the request is let in.</summary>
+    /// <summary>Applies the access rules. Returns null if the request is admitted, or else the reply.</summary>
     private IReply? Judge(IRequest request, VirtualIdentity who, Instant now)
     {
         if (_access.IsEmpty || _toMake.Count > 0)
@@ -311,7 +311,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         if (done.Command.Length > 0)
         {
             _statistics.Add(done.Command, _parts.Clock.Now, done.Took, caller, done.IsDone);
-            // who was turned away at the endpoint has no caller, and no errno either
+            // A request that was rejected before it started has neither a caller nor an errno.
             var why = caller is null && !wasWorker ? Errno.AccessDenied : done.Why;
             _parts.History?.Add(Traffic.Load.OfRequest(done.Took, done.IsDone, why), _parts.Clock.Now);
         }
@@ -349,7 +349,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         };
     }
 
-    /// <summary>The directories that every instance has, one after the other; then the gateway serves.</summary>
+    /// <summary>Creates the next top-level directory. The gateway starts serving once all of them exist.</summary>
     private void MakeNext()
     {
         var root = new Claim(0, 0, "root", "localhost", "gateway");

@@ -11,11 +11,11 @@ using Eos.Roster;
 
 namespace Eos.Gateway;
 
-/// <summary>What a gateway needs of the node that it runs on.</summary>
-/// <param name="Directories">Where messages for directories go: the shard region.</param>
-/// <param name="Numbers">The allocator.</param>
-/// <param name="Master">This node's master actor; nobody where the instance has none.</param>
-/// <param name="Keys">The key that signs capabilities; asked each time, because keys change.</param>
+/// <summary>The dependencies that a gateway gets from its node.</summary>
+/// <param name="Directories">The shard region of the directories.</param>
+/// <param name="Numbers">The id allocator.</param>
+/// <param name="Master">This node's master actor, or Nobody if the instance has none.</param>
+/// <param name="Keys">Returns the current key for signing capabilities, which may be rotated.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatewayParts(
     IActorRef Directories,
@@ -27,53 +27,53 @@ public sealed record GatewayParts(
     Func<CapabilityKey> Keys
 )
 {
-    /// <summary>This node's actor of the configuration; nobody: there is none, and nothing is configured.</summary>
+    /// <summary>This node's <c>InstanceActor</c>, or Nobody, in which case the configuration is empty.</summary>
     public IActorRef Instance { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Where the living nodes of the cluster are, this one too.</summary>
+    /// <summary>Returns the addresses of the cluster's live nodes, including this one.</summary>
     public Func<ImmutableArray<Address>> Nodes { get; init; } = () => [];
 
-    /// <summary>Who moves directories.</summary>
+    /// <summary>The actor that moves directories.</summary>
     public IActorRef Mover { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>How this node's requests to the group fare.</summary>
+    /// <summary>Returns the statistics of this node's requests to the metadata store.</summary>
     public Func<GroupFigures.Reading> Group { get; init; } = () => default;
 
-    /// <summary>Where rows of indexes are read; null: the instance keeps none.</summary>
+    /// <summary>The client that reads index rows, or null if the instance has no indexes.</summary>
     public KvClient? Rows { get; init; }
 
-    /// <summary>Whether data ports answer; null: clients are sent there without a question.</summary>
+    /// <summary>The probe for data ports. If null, clients are redirected without a check.</summary>
     public PortProbe? Ports { get; init; }
 
-    /// <summary>This node's data server, for small files; null: clients are redirected.</summary>
+    /// <summary>This node's data server for small files. If null, clients are redirected.</summary>
     internal Transfers.CarriedFiles? Carried { get; init; }
 
-    /// <summary>Runs synchronous actions; null: they fail.</summary>
+    /// <summary>The runner for synchronous workflow actions. If null, such actions fail.</summary>
     internal Workflows.WorkflowRunner? Workflows { get; init; }
 
-    /// <summary>This node's part in the roster; null: the instance keeps none, and its keys never change.</summary>
+    /// <summary>This node's roster, or null if the instance has none and never rotates its keys.</summary>
     internal NodeRoster? Roster { get; init; }
 
-    /// <summary>The cluster keys, which data ports with TLS show; null: the node has none.</summary>
+    /// <summary>The cluster keys that TLS data ports present, or null if the node has none.</summary>
     internal KeyRing? Ring { get; init; }
 
-    /// <summary>The key that signs, and the one that counts beside it while keys are changed.</summary>
+    /// <summary>The current signing key, and the second key that is valid during a rotation.</summary>
     internal CapabilityKeys AllKeys => Roster?.Signing.Keys ?? new CapabilityKeys(Keys(), null);
 
-    /// <summary>Counts the requests; null: nobody does.</summary>
+    /// <summary>The history that counts requests, or null if they are not counted.</summary>
     internal Traffic.LoadHistory? History { get; init; }
 
-    /// <summary>Takes the records of the audit log; null: there is none.</summary>
+    /// <summary>The actor that receives audit records, or null if auditing is off.</summary>
     internal IActorRef? Audit { get; init; }
 
-    /// <summary>Where directories were heard from.</summary>
+    /// <summary>The nodes from which directories last replied.</summary>
     public ShardLocations Locations { get; init; } = new(ShardLocations.UsualShards);
 
-    /// <summary>Directories of this node that are awake.</summary>
+    /// <summary>The active directories on this node.</summary>
     public AwakeDirectories Awake { get; init; } = new();
 
     internal Mounts.MountServices Mounts { get; init; } = new(ActorRefs.Nobody, new(BootClock.Instance), new());
 
-    /// <summary>For timeouts: it never jumps.</summary>
+    /// <summary>The monotonic clock for timeouts.</summary>
     public IClock SteadyClock { get; init; } = BootClock.Instance;
 }

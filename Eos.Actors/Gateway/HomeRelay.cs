@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Passes the namespace requests of a node at another site to a gateway of the home site, and their replies back. A
-/// request then crosses the long link once, however many directories it asks. Clients repeat what is lost.
+/// Relays a remote site's namespace requests to a gateway at the home site, and the replies back. A request then
+/// crosses the WAN once, however many directories it involves. Clients retry lost requests.
 /// </summary>
 internal sealed class HomeRelay : ReceiveActor, IWithTimers
 {
@@ -60,7 +60,7 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
 
     public static Props Props(GatewayParts parts) => Akka.Actor.Props.Create(() => new HomeRelay(parts));
 
-    /// <summary>Whether a request goes to the home site. Leases of mounts and commands about nodes stay here.</summary>
+    /// <summary>Checks whether to relay a request. Mount leases and node commands are handled locally.</summary>
     public static bool Takes(IRequest request, IActorRef client, NodeRoster? roster) =>
         request
             is not (
@@ -73,7 +73,7 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
         && FindGateway(roster) is not null
         && client.Path.Name != Name;
 
-    /// <summary>The geotag of the node whose relay has sent a request. Null: a client has.</summary>
+    /// <summary>Returns the geotag of the node that relayed a request, or null if a client sent it.</summary>
     public static string? GeotagOf(IActorRef client, NodeRoster? roster) =>
         client.Path is { Name: Name, Address: var node }
             ? roster?.Last.NodeInfos.FirstOrDefault(info => info.Place == $"{node.Host}:{node.Port}")?.Geotag
@@ -81,7 +81,7 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Timers.StartPeriodicTimer("sweep", new Sweep(), IdleTimeout);
 
-    /// <summary>A node keeps to one gateway, whose path cache so knows the changes of the node's clients.</summary>
+    /// <summary>Picks a fixed home gateway per node, so its path cache sees that node's changes.</summary>
     private static string? FindGateway(NodeRoster? roster)
     {
         if (roster is not { Self.Geotag.Length: > 0, Format: >= Levels.OfSites })

@@ -5,9 +5,9 @@ using Eos.Kernel;
 namespace Eos.Gateway;
 
 /// <summary>
-/// The names of callers' addresses, for rules of access, and who waits for one. Mutable; belongs to one gateway.
+/// Caches callers' host names for access rules, and queues waiting requests. Mutable; owned by one gateway.
 /// </summary>
-/// <param name="lookUp">Starts <see cref="HostNames.ResolveAsync"/>; its result comes to <see cref="Learn"/>.</param>
+/// <param name="lookUp">Starts <see cref="HostNames.ResolveAsync"/>; pass its result to <c>Learn</c>.</param>
 internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
 {
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
@@ -15,10 +15,10 @@ internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
     private readonly Dictionary<string, (string? Name, Instant Expires)> _known = [];
     private readonly Dictionary<string, List<TWaiter>> _waiting = [];
 
-    /// <summary>Null: the address has no confirmed name, or it has not been looked up.</summary>
+    /// <summary>Returns the verified name of an address, or null if it has none or is not resolved yet.</summary>
     public string? NameOf(string host) => _known.GetValueOrDefault(host).Name;
 
-    /// <summary>True: the waiter is kept until the name is known. An expired name counts meanwhile.</summary>
+    /// <summary>Returns true if the waiter is queued for a lookup. An expired name is used meanwhile.</summary>
     public bool Waits(string host, TWaiter waiter, Instant now)
     {
         var isKnown = _known.TryGetValue(host, out var known);
@@ -34,7 +34,7 @@ internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
         return !isKnown;
     }
 
-    /// <returns>Those who have waited for it.</returns>
+    /// <summary>Caches the result of a lookup, and returns its waiters.</summary>
     public List<TWaiter> Learn(HostNames.Resolved found, Instant now)
     {
         if (_known.Count >= size)
@@ -44,12 +44,12 @@ internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
     }
 }
 
-/// <summary>Asks the system's resolver.</summary>
+/// <summary>Resolves host names with the system's resolver.</summary>
 internal static class HostNames
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A name counts only if it leads back to the address: its owner can claim any name.</summary>
+    /// <summary>Returns a name only if it resolves back to the address, as reverse DNS can be forged.</summary>
     public static async Task<Resolved> ResolveAsync(string host)
     {
         var address = IPAddress.Parse(host);

@@ -4,8 +4,7 @@ using Eos.Identity;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Who callers are that have come before. Holds while the rules and the users are the same ones. Mutable; belongs to
-/// one gateway.
+/// Caches the identities of callers until the mapping rules or the users change. Mutable; owned by one gateway.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KnownClaims(int size)
@@ -14,10 +13,10 @@ public sealed class KnownClaims(int size)
     private VidBook? _rules;
     private UserBook? _users;
 
-    /// <param name="map">Finds out who it is.</param>
+    /// <param name="map">Computes the identity on a cache miss.</param>
     public Mapped Map(GatewayProtocol.Claim claim, VidBook rules, UserBook users, Func<Mapped> map)
     {
-        // Tokens, tickets and passwords end.
+        // Tokens, tickets and passwords can expire, so they are not cached.
         if (claim.Token.Length > 0 || claim.Ticket.Length > 0 || claim.Login.Length > 0)
             return map();
         if (!ReferenceEquals(_rules, rules) || !ReferenceEquals(_users, users) || _known.Count >= size)

@@ -3,7 +3,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
 
-/// <summary>How a request is written into the logbook: its name and what it is about.</summary>
+/// <summary>Formats a request for the logbook, as its name and its arguments.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogbookRules
 {
@@ -15,7 +15,7 @@ public static class LogbookRules
         return $"command={Routes.NameOf(request)}{string.Concat(subject)}";
     }
 
-    /// <summary>One line, whatever was typed, and no endless one.</summary>
+    /// <summary>Converts text to a single line of limited length.</summary>
     public static string Plain(string text)
     {
         var line = string.Concat(text.Select(PlainCharacter));

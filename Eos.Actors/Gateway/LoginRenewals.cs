@@ -5,14 +5,14 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>Extends a stored login that is in use, at most once a day. Mutable; belongs to one gateway.</summary>
+/// <summary>Extends a stored login that is in use, at most once a day. Mutable; owned by one gateway.</summary>
 internal sealed class LoginRenewals(Func<OpId> newOp)
 {
     private const long Day = 86_400;
 
     private readonly HashSet<string> _pending = [];
 
-    /// <summary>Null: nothing is due.</summary>
+    /// <summary>Returns the change that renews the login, or null if no renewal is due.</summary>
     public InstanceProtocol.Change? Use(string token, AccountTable accounts, Instant now)
     {
         var id = LoginText.IdOf(token);
@@ -40,6 +40,6 @@ internal sealed class LoginRenewals(Func<OpId> newOp)
                 : Revision.None;
     }
 
-    /// <summary>A change was answered, so the next use may ask again.</summary>
+    /// <summary>Clears the pending renewals after a reply, so that the next use can renew again.</summary>
     public void Answered() => _pending.Clear();
 }

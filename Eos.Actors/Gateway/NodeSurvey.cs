@@ -3,14 +3,14 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>A question to nodes, until all have answered, one well enough, or their time is over.</summary>
+/// <summary>Collects replies from nodes until all have replied, one suffices, or the query times out.</summary>
 internal sealed class NodeSurvey(int nodes, Func<INodeReply, bool>? isEnough)
 {
     private readonly List<INodeReply> _replies = [];
 
     public TaskCompletionSource<ImmutableArray<INodeReply>> Replies { get; } = new();
 
-    /// <summary>True: it need not go on.</summary>
+    /// <summary>Adds a reply. Returns true if no more replies are needed.</summary>
     public bool Add(INodeReply reply)
     {
         _replies.Add(reply);

@@ -5,9 +5,8 @@ using Eos.Namespace;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Numbers fetched ahead, one block in use and another in reserve once half of it is used. One block is asked for at a
-/// time: what a gateway has and has asked for is at most one and a half blocks, and that is what its end loses.
-/// Mutable; belongs to one gateway.
+/// A pool of prefetched ids. The next block is requested when half of the current one is used, and only one request is
+/// outstanding, so a gateway that stops loses at most one and a half blocks. Mutable; owned by one gateway.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumberStock(uint blockSize)
@@ -17,15 +16,15 @@ public sealed class NumberStock(uint blockSize)
     private ulong _end;
     private OpId? _asked;
 
-    /// <summary>The largest number that was ever leased here; 0 before the first block.</summary>
+    /// <summary>The highest id ever leased to this pool, or 0 before the first block.</summary>
     public ulong Highest { get; private set; }
 
-    /// <summary>Numbers up to this one are not given (`ns reserve-ids`).</summary>
+    /// <summary>The id up to which all ids are skipped (<c>ns reserve-ids</c>).</summary>
     public ulong Reserved { get; set; }
 
     private bool IsLow => _reserve.Count == 0 && _end - _next < Math.Max(1, blockSize / 2);
 
-    /// <summary>Under which id to ask for another block now; null: there is enough, or a block is on its way.</summary>
+    /// <summary>Returns the operation id for a block request, or null if none is needed or one is open.</summary>
     public OpId? Ask(OpSource ops)
     {
         if (_asked is not null || !IsLow)
@@ -35,12 +34,12 @@ public sealed class NumberStock(uint blockSize)
     }
 
     /// <summary>
-    /// The same after some time, when the question or its answer may have been lost: it is repeated under its id.
+    /// Like <see cref="Ask"/>, but returns the id of an outstanding request, so that it can be resent.
     /// </summary>
     public OpId? AskAgain(OpSource ops) => _asked ?? Ask(ops);
 
     /// <summary>
-    /// Takes the answer to what was asked last. Another one to the same question is dropped, so no number comes twice.
+    /// Adds the block that was requested last. Ignores duplicate replies, so that no id is handed out twice.
     /// </summary>
     public void Add(IdProtocol.BlockTaken block)
     {
@@ -51,7 +50,7 @@ public sealed class NumberStock(uint blockSize)
         Highest = Math.Max(Highest, block.First + block.Count - 1);
     }
 
-    /// <summary>The next number; null if the stock is empty.</summary>
+    /// <summary>Returns the next id, or null if the pool is empty.</summary>
     public ulong? TakeNext()
     {
         while (true)

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-/// <summary>Orders to filesystems that an operation waits for.</summary>
+/// <summary>Tracks the orders to filesystems that an operation is waiting for.</summary>
 internal sealed class OpenOrders(ImmutableArray<ReplicaOrder> orders)
 {
     private readonly Dictionary<(OpId, FileId, FsId), ReplicaOrder> _open = orders
@@ -17,7 +17,7 @@ internal sealed class OpenOrders(ImmutableArray<ReplicaOrder> orders)
 
     public Task<ImmutableArray<OrderResult>> Results => _ended.Task;
 
-    /// <summary>False: it is about no order that is open.</summary>
+    /// <summary>Records a result. Returns false if it matches no outstanding order.</summary>
     public bool Note(OrderResult result)
     {
         var key = (result.Id, result.File, result.Fs);
@@ -26,7 +26,7 @@ internal sealed class OpenOrders(ImmutableArray<ReplicaOrder> orders)
         return _open.Remove(key) && _results.TryAdd(key, result);
     }
 
-    /// <summary>The operation goes on; what has no result is pending.</summary>
+    /// <summary>Resumes the operation. Orders without a result are reported as pending.</summary>
     public void End() =>
         _ended.SetResult([
             .. orders.Select(order =>

@@ -6,8 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// How often each user, group and application ran each command. Counted in steps of five seconds. Mutable; belongs to
-/// one gateway.
+/// Counts how often each user, group and application ran each command, in five-second buckets. Mutable; owned by one
+/// gateway.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnerStatistics
@@ -15,7 +15,7 @@ public sealed class OwnerStatistics
     private const int Grain = 5,
         LongestWindow = 3600;
 
-    /// <summary>Most rows; what would be more is not counted apart.</summary>
+    /// <summary>The max number of rows. Further owners and commands are not counted separately.</summary>
     private const int MaxRows = 20_000;
 
     private static readonly int[] Windows = [5, 60, 300, LongestWindow];
@@ -41,7 +41,7 @@ public sealed class OwnerStatistics
 
     public void Clear() => _rows.Clear();
 
-    /// <summary>`uid= gid= cmd= total= 5s= …`, or `app=`.</summary>
+    /// <summary>Returns records of the form <c>uid= gid= cmd= total= 5s= …</c>, or with <c>app=</c>.</summary>
     public IEnumerable<AdminRecord> Read(Instant now, bool byOwner, bool byApp) =>
         from row in _rows
         let owner = row.Key.Owner
@@ -92,7 +92,7 @@ public sealed class OwnerStatistics
             Total++;
         }
 
-        /// <summary>The step that is running counts as a whole one.</summary>
+        /// <summary>Returns the count in a time window. The current bucket counts as a full one.</summary>
         public ulong Within(long second, int seconds)
         {
             var first = second / Grain - seconds / Grain;

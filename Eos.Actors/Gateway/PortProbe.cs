@@ -10,11 +10,12 @@ using Eos.Remoting;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Asks data ports whether they answer, just before a client is sent to them. Those who ask while a question is under
-/// way share the next one, so a busy gateway has one question at a time under way to each port.
+/// Probes data ports just before a client is redirected to them. Callers that arrive during a probe share the next one,
+/// so each port has at most one probe in flight.
 /// </summary>
 /// <param name="patience">
-/// A port that is silent for so long may be slow, or hidden from this node only: it is not taken to refuse.
+/// The probe timeout. A port that times out is not treated as refusing, since it may be slow or unreachable only from
+/// this node.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PortProbe(TimeSpan patience) : IDisposable
@@ -26,12 +27,12 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
     private readonly ConcurrentDictionary<(string Host, int Port), Probe> _latest = new();
     private readonly Lock _gate = new();
 
-    /// <summary>The keys that data ports with TLS show; null: this node has none.</summary>
+    /// <summary>The keys that TLS data ports present, or null if this node has none.</summary>
     internal KeyRing? Ring { get; init; }
 
     /// <summary>
-    /// Those of the places whose port refuses connections, or breaks them. Nobody waits for a port behind a long link
-    /// that has answered last time.
+    /// Returns the filesystems whose port refuses or resets connections. Does not wait for a high-latency port that
+    /// responded last time.
     /// </summary>
     public async Task<ImmutableArray<FsId>> RefusingAsync(ImmutableArray<ReplicaPlace> places)
     {
@@ -44,7 +45,7 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         return [.. places.Where((_, i) => refuses[i]).Select(place => place.Fs)];
     }
 
-    /// <summary>The length that the port has answered to open writers of the file; null: it does not say.</summary>
+    /// <summary>Returns the length that the server has acknowledged to a file's writers, or null.</summary>
     internal async Task<ulong?> AnsweredLengthAsync(ReplicaPlace place, string capability)
     {
         var query = $"{FstProtocol.CapabilityQuery}={capability}&{FstProtocol.AnsweredQuery}=1";
@@ -84,7 +85,7 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         }
     }
 
-    /// <summary>Any answer will do.</summary>
+    /// <summary>Probes a port. Returns true if it refuses connections; any HTTP status is a success.</summary>
     private async Task<bool> AskAsync(Probe probe, Task former, Uri url)
     {
         await former.ConfigureAwait(false);
@@ -117,7 +118,6 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
         public bool HasRefused { get; set; }
     }
 
-    /// <summary>One question to a port.</summary>
     private sealed class Probe(PortState port)
     {
         private volatile bool _hasBegun;

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Gateway;
 
 /// <summary>
-/// How often users and groups asked each command over the last five seconds. Mutable; belongs to one gateway, which
-/// counts only while there are limits.
+/// Tracks each user's and group's request rate per command over the last five seconds. Mutable; owned by one gateway,
+/// which counts only while limits are set.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RateWatch
@@ -13,7 +13,7 @@ public sealed class RateWatch
     private const int MaxRows = 100_000;
     private readonly Dictionary<(bool IsGroup, uint Id, string Command), (long Second, int[] Counts)> _rows = [];
 
-    /// <summary>Counts one request; requests a second of that command: of the user, of the group.</summary>
+    /// <summary>Counts a request. Returns the user's and the group's requests per second for the command.</summary>
     public (double User, double Group) Count(uint uid, uint gid, string command, long second)
     {
         if (_rows.Count > MaxRows)

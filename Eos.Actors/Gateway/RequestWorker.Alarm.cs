@@ -5,15 +5,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// When to repeat questions, and when to give up. One timer runs on from request to request: the scheduler keeps a
-/// cancelled timer for seconds, so timers for each request would burden the garbage collector.
+/// Schedules retries and the request deadline. One timer is reused across requests, because the scheduler holds
+/// cancelled timers for seconds, and a timer per request would burden the garbage collector.
 /// </summary>
 internal sealed partial class RequestWorker
 {
     private Instant _repeatAt;
     private Instant _giveUpAt;
 
-    /// <summary>Null: the timer does not run.</summary>
+    /// <summary>The time at which the timer fires, or null if it is not running.</summary>
     private Instant? _alarmAt;
 
     private sealed record Alarm;

@@ -15,8 +15,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// The questions of the operation. <see cref="ActorBase.Self"/> is the sender of each, and throws outside a turn of the
-/// worker: an operation that has left its turns fails at its next question.
+/// Sends the operation's queries. Each uses <see cref="ActorBase.Self"/> as its sender, which throws outside the
+/// actor's context, so an operation that has left the context fails at its next query.
 /// </summary>
 internal sealed partial class RequestWorker : IOperationContext
 {
@@ -33,7 +33,7 @@ internal sealed partial class RequestWorker : IOperationContext
     private TimeSpan _pause;
     private bool _hasAsked;
 
-    /// <summary>Answers without an operation id may come late, or twice.</summary>
+    /// <summary>Whether a late or duplicate reply without an operation id may still arrive.</summary>
     private bool _mayHearMore;
 
     public int OpenQuestions => _open.Count;
@@ -241,7 +241,7 @@ internal sealed partial class RequestWorker : IOperationContext
         return _clientIsReady.Task;
     }
 
-    /// <summary>By what an answer is known.</summary>
+    /// <summary>Returns the operation id that correlates a message with its reply.</summary>
     internal static OpId OpOf(IForDirectory message) =>
         message switch
         {
@@ -250,7 +250,7 @@ internal sealed partial class RequestWorker : IOperationContext
             _ => throw new ArgumentException($"{message.GetType().Name} is not answered", nameof(message)),
         };
 
-    /// <summary>Asks an actor that may answer late, or twice.</summary>
+    /// <summary>Sends a request to an actor that may reply late or twice.</summary>
     private Task<T> AskOtherAsync<T>(IActorRef whom, object request)
     {
         _mayHearMore = true;
@@ -263,7 +263,7 @@ internal sealed partial class RequestWorker : IOperationContext
         return ReceiveAsync<T>();
     }
 
-    /// <summary>The next message of this type. Only directories and rows are asked side by side.</summary>
+    /// <summary>Awaits the next message of a type. Only directory and row queries may be concurrent.</summary>
     private Task<T> ReceiveAsync<T>(Func<T, bool>? isMeant = null)
     {
         if (_complete is not null)
@@ -280,7 +280,7 @@ internal sealed partial class RequestWorker : IOperationContext
         return answer.Task;
     }
 
-    /// <summary>Unknown is no answer: the question stays open and is repeated.</summary>
+    /// <summary>Completes a directory query. After an Unknown reply, it stays open and is retried.</summary>
     private void Complete(DirectoryProtocol.IReply reply)
     {
         var key = (reply.Directory, reply.Op);
@@ -295,7 +295,7 @@ internal sealed partial class RequestWorker : IOperationContext
         next?.SetResult();
     }
 
-    /// <summary>Without rows it is too late for all.</summary>
+    /// <summary>Completes a row read. A read without rows has outlasted the request's deadline.</summary>
     private void Complete(GatewaySignals.RowsRead read)
     {
         if (read.Rows is not null && _rowReads.Remove(read.Question))
@@ -341,8 +341,8 @@ internal sealed partial class RequestWorker : IOperationContext
     }
 
     /// <summary>
-    /// The second time after half as long again, and so on: a directory that is only slow must not drown in
-    /// repetitions. At most four times as long, so that one that is back is asked soon.
+    /// Resends all outstanding queries. The delay grows by half each time, so that a slow directory is not flooded, up
+    /// to four retry intervals, so that a recovered directory is reached soon.
     /// </summary>
     private void Repeat()
     {
@@ -358,7 +358,7 @@ internal sealed partial class RequestWorker : IOperationContext
         RepeatAfter(_pause);
     }
 
-    /// <summary>The client has all parts up to this one. It may speak from another place by now.</summary>
+    /// <summary>Handles a cumulative acknowledgement. The client's address may have changed.</summary>
     private void HandleAcknowledge(Acknowledge acknowledge)
     {
         if (acknowledge.Run != _run)
@@ -378,12 +378,12 @@ internal sealed partial class RequestWorker : IOperationContext
     {
         _client = client;
         if (_unacknowledged.Count > 0)
-            StartDeadline(); // slow, but there
+            StartDeadline(); // The client is slow, but still alive.
         foreach (var part in _unacknowledged)
             _client.Tell(part, Self);
     }
 
-    /// <param name="IsTimed">A timer ends it.</param>
+    /// <param name="IsTimed">Whether the query has a timeout.</param>
     private sealed record DirectoryQuestion(IForDirectory Message, bool IsTimed)
     {
         public TaskCompletionSource<DirectoryProtocol.IReply?> Reply { get; } = new();

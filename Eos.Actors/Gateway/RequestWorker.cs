@@ -8,10 +8,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Runs one operation at a time: sends its questions, matches the answers, repeats ever more slowly what stays
-/// unanswered, and answers the client. The operation goes on only within a turn of this actor: the message that it
-/// waits for completes its task, and the awaiting code runs inline. A worker that has ended its request cleanly takes
-/// the gateway's next one: making an actor, and making its path known on other nodes, costs more than a stat.
+/// Runs one operation at a time: sends its queries, matches the replies, retries with backoff, and answers the client.
+/// The operation runs only while this actor processes a message: the awaited reply completes a task, whose continuation
+/// runs inline. A worker that finishes cleanly is reused, because creating an actor and resolving its path on other
+/// nodes costs more than a stat.
 /// </summary>
 internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, IWithTimers
 {
@@ -61,7 +61,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
 
     private void Handle(object message)
     {
-        // no client asks again for a service: its operation lives as long as it is answered
+        // No client retries a service's operation, so its deadline is extended as long as replies arrive.
         if (_request!.IsForService && message is not DirectoryProtocol.Unknown)
             StartDeadline();
 
@@ -110,7 +110,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         }
     }
 
-    /// <summary>What the operation has thrown is thrown here, and stops the worker.</summary>
+    /// <summary>Replies if the operation is done. Rethrows its exception, which stops the worker.</summary>
     private void AnswerIfDone()
     {
         if (_request is not { } request || !_running.IsCompleted)
@@ -125,8 +125,8 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     }
 
     /// <summary>
-    /// Ends the request. The worker is free for another one, unless an answer to this one may still come that the next
-    /// one could take for its own.
+    /// Ends the request. The worker is reused, unless a late reply could still arrive and be mistaken for a reply to
+    /// the next request.
     /// </summary>
     private void Answer(GatewaySignals.Run request, IFinal result)
     {

@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Which operation carries out which request: the one whose constructor takes that request, the caller and the facts.
+/// Maps each request type to the operation whose constructor takes that request, the caller and the context.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Routes
@@ -18,7 +18,7 @@ public static class Routes
     private static readonly FrozenDictionary<Type, ConstructorInvoker> Operations = FindOperations()
         .ToFrozenDictionary(found => found.Request, found => ConstructorInvoker.Create(found.Constructor));
 
-    /// <summary>Null: the gateway answers by itself.</summary>
+    /// <summary>Returns the operation for a request, or null if the gateway answers it directly.</summary>
     public static Operation? FindOperation(IRequest request, VirtualIdentity who, OperationFacts facts)
     {
         if (who.Scopes is { } scopes)
@@ -35,7 +35,7 @@ public static class Routes
         if (!Operations.TryGetValue(request.GetType(), out var constructor))
             return null;
 
-        // Only the S3 endpoint has tickets for access keys, so only it says which grant a request needs.
+        // Only the S3 endpoint issues tickets for access keys, so only it can specify the grant that a request needs.
         return request.Head.Claim.Grant is { } grant && who.Proof == Proof.AccessKey
             ? new GrantOperation(request.Head, grant, Create, who, facts)
             : Create(who);
@@ -44,13 +44,13 @@ public static class Routes
     }
 
     /// <summary>
-    /// The name of a request in statistics. Commands that no table of administrators' commands has share one, so that
-    /// nobody fills the statistics.
+    /// Returns a request's name in statistics. All unknown admin commands share one name, so that callers cannot flood
+    /// the statistics.
     /// </summary>
     public static string NameOf(IRequest request) =>
         request is Administer x && !AdminTable.All.ContainsKey((x.Noun, x.Verb)) ? "Admin" : request.Command;
 
-    /// <summary>An operation that takes an interface carries out all requests that implement it.</summary>
+    /// <summary>Finds the operations. One that takes an interface handles all requests implementing it.</summary>
     private static IEnumerable<(Type Request, ConstructorInfo Constructor)> FindOperations()
     {
         var types = typeof(Routes).Assembly.GetTypes().Where(type => !type.IsAbstract).ToList();

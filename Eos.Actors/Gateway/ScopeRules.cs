@@ -8,12 +8,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Which activities each request needs of a bearer with <see cref="Scopes"/>. <see cref="PathLimits"/> asks for them at
-/// each path that the request touches. What is not named here is closed to such bearers.
+/// Defines the activities that each request requires of a bearer with <see cref="Scopes"/>. <see cref="PathLimits"/>
+/// checks them at each path that the request touches. Unlisted requests are denied.
 /// </summary>
 internal static class ScopeRules
 {
-    /// <summary>The request as the bearer may have it, and the bearer with what it needs. Null: not at all.</summary>
+    /// <summary>Returns the restricted request and the bearer's required activities, or null to deny.</summary>
     public static (IRequest Request, VirtualIdentity Who)? Narrow(
         IRequest request,
         VirtualIdentity who,
@@ -68,7 +68,7 @@ internal static class ScopeRules
                 Scopes = scopes with { Needed = needed, OpensWay = opensWay },
             };
 
-        // A link may lead elsewhere than the text says: what the text promises is needed there too.
+        // A link may resolve to another path, so the activities allowed at the literal path are required there too.
         VirtualIdentity Writing(Activities least, string path)
         {
             var more = At(path) & (Activities.Delete | Activities.Download);
@@ -77,8 +77,8 @@ internal static class ScopeRules
     }
 
     /// <summary>
-    /// Directories know whether a name is taken, and data servers who reads an open file. They are told by the flags of
-    /// a token that the user has issued, which never gives more than he has.
+    /// Expresses activities as the flags of a token issued by the user, which never exceeds the user's rights.
+    /// Directories and data servers enforce the flags, as only they see overwrites and reads of an open file.
     /// </summary>
     private static Caller WithFlags(Caller user, Activities activities)
     {

@@ -6,13 +6,11 @@ using Eos.Operations;
 
 namespace Eos.Gateway;
 
-/// <summary>
-/// Who has asked something lately. Mutable; belongs to one gateway. Bounded: the longest idle are forgotten first.
-/// </summary>
+/// <summary>Tracks recent callers. When full, evicts the longest idle first. Mutable; owned by one gateway.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Sessions(int most)
 {
-    /// <summary>Whoever is silent for so long has no session any more, as in EOS.</summary>
+    /// <summary>The idle time after which a session ends, as in EOS.</summary>
     public static readonly TimeSpan Idle = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<

@@ -5,13 +5,13 @@ using Eos.Kernel;
 namespace Eos.Gateway;
 
 /// <summary>
-/// Which users were held up by limits and rules of access, how often and for how long. Mutable; belongs to one gateway.
-/// Bounded: the oldest are forgotten first.
+/// Records how often and how long limits and access rules stalled each user. When full, evicts the oldest entries
+/// first. Mutable; owned by one gateway.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StallBook(int most)
 {
-    /// <summary>So many requests of a user may run at once where no rule says otherwise, as EOS lists it.</summary>
+    /// <summary>The per-user limit of concurrent requests that is shown if no rule sets one, as in EOS.</summary>
     private const ulong NoLimit = 65535;
 
     private readonly Dictionary<uint, (ulong Count, TimeSpan Time, Instant Last)> _rows = [];
@@ -28,10 +28,10 @@ public sealed class StallBook(int most)
     public void Clear() => _rows.Clear();
 
     /// <summary>
-    /// `uid= threads= sessions= limit= stalls= stalltime= status=`: one record for each user who has a session, has
-    /// requests that run, or was held up.
+    /// Returns a record <c>uid= threads= sessions= limit= stalls= stalltime= status=</c> for each user who has a
+    /// session, has running requests, or was stalled.
     /// </summary>
-    /// <param name="running">Requests of each user that run now.</param>
+    /// <param name="running">The number of running requests per user.</param>
     public ImmutableArray<GatewayProtocol.AdminRecord> Read(
         IReadOnlyDictionary<uint, int> running,
         IReadOnlyDictionary<uint, int> sessions,

@@ -5,15 +5,15 @@ using Eos.Kernel;
 namespace Eos.Identity;
 
 /// <summary>
-/// A change of one rule, as the `acl` command has it: `u:7=rwx` sets, `u:7=` removes, `u:7:+w-x` adds and takes away
-/// single flags. `+!d` adds a denial; what is added replaces its opposite; `-d` takes away all that is said about `d`.
+/// An edit of one rule, in the syntax of the <c>acl</c> command: <c>u:7=rwx</c> sets, <c>u:7=</c> removes, and
+/// <c>u:7:+w-x</c> adds and removes flags. <c>+!d</c> adds a denial, an added flag replaces its opposite, and <c>-d</c>
+/// removes every form of <c>d</c>.
 /// </summary>
-/// <param name="Sets">Replaces the rule; else <paramref name="Added"/> and <paramref name="Removed"/> change
-/// it.</param>
+/// <param name="Sets">Whether to replace the rule, instead of applying <c>Added</c> and <c>Removed</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Removed)
 {
-    /// <summary>EINVAL for what is no edit, as a name in place of a number.</summary>
+    /// <summary>Parses an edit. Returns EINVAL if it is malformed, or has a name in place of an id.</summary>
     public static (AclEdit? Edit, Refusal? Bad) Parse(string text, bool isUser)
     {
         if (
@@ -46,7 +46,7 @@ public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Re
             : (null, AclText.Bad(text));
     }
 
-    /// <param name="position">Where the rule is to be, from 1; null: where it is, a new one at the end.</param>
+    /// <param name="position">The 1-based position, or null to keep the rule's place or append it.</param>
     public ImmutableArray<AclRule> Apply(ImmutableArray<AclRule> rules, uint? position)
     {
         var at = -1;

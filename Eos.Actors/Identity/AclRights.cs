@@ -3,31 +3,29 @@ using System.ComponentModel;
 namespace Eos.Identity;
 
 /// <summary>
-/// What all rules together say about one caller. Grants of all rules that match add up, and so do denials; then what is
-/// allowed again beats a denial, and a denial beats any grant. The order of rules says nothing.
+/// A caller's effective ACL rights. The grants and denials of all matching rules are combined, in any order. A denial
+/// overrides a grant, and a re-allow overrides a denial.
 /// </summary>
-/// <param name="Granted">Left after denials.</param>
-/// <param name="Denied">Left after what is allowed again.</param>
-/// <param name="Reallowed">Beats `!` and write-once.</param>
-/// <param name="TakesOwnership">Has `c` from `user.acl`: may become the owner.</param>
+/// <param name="Granted">The grants that remain after denials.</param>
+/// <param name="Denied">The denials that remain after re-allows.</param>
+/// <param name="Reallowed">The flags that override <c>!</c> and write-once.</param>
+/// <param name="TakesOwnership">Whether <c>c</c> in <c>user.acl</c> lets the caller become the owner.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AclRights(AclFlags Granted, AclFlags Denied, AclFlags Reallowed, bool TakesOwnership)
 {
-    /// <summary>
-    /// What an owner can't say of himself: quota, `sys.*`, allowing again what others deny, changing owners.
-    /// </summary>
+    /// <summary>The flags that <c>user.acl</c> cannot grant. It cannot re-allow denied flags either.</summary>
     private const AclFlags NotOfUser =
         AclFlags.SetQuota | AclFlags.SysAcl | AclFlags.SysAttributes | AclFlags.ChangeOwner;
 
-    /// <summary>May make new files, but neither change nor remove any: `wo` without a `w` from another rule.</summary>
+    /// <summary>Whether files may be created but not changed or removed: <c>wo</c> without any <c>w</c>.</summary>
     public bool IsWriteOnce => Granted.HasFlag(AclFlags.WriteOnce) && !Granted.HasFlag(AclFlags.Write);
 
     public bool Grants(AclFlags flag) => (Granted & flag) != 0;
 
     public bool Denies(AclFlags flag) => (Denied & flag) != 0;
 
-    /// <param name="sys">Of `sys.acl`, of the directory and of the file.</param>
-    /// <param name="user">Of the `user.acl` that counts.</param>
+    /// <param name="sys">The rules of the directory's <c>sys.acl</c>.</param>
+    /// <param name="user">The rules of the <c>user.acl</c> that applies.</param>
     public static AclRights Evaluate(
         Caller caller,
         ReadOnlySpan<AclRule> sys,
@@ -52,7 +50,7 @@ public readonly record struct AclRights(AclFlags Granted, AclFlags Denied, AclFl
         return Settle(grants, denials, reallows, takes && !denials.HasFlag(AclFlags.ChangeOwner));
     }
 
-    /// <summary>Of a token, whose flags take the place of all rules.</summary>
+    /// <summary>Returns the rights of a token, whose flags replace all rules.</summary>
     public static AclRights FromToken(TokenGrant token) =>
         AclText.ParseFlags(token.Permission, isUser: false) is { } rule
             ? Settle(rule.Grants, rule.Denials, rule.Reallows, false)

@@ -25,7 +25,7 @@ public enum AclFlags
     Update = 1 << 14,
 }
 
-/// <summary>Whom a rule is about.</summary>
+/// <summary>Specifies the kind of caller that an ACL rule applies to.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AclSubject
 {
@@ -36,9 +36,9 @@ public enum AclSubject
     Everybody,
 }
 
-/// <summary>One rule: whom it is about, and what it grants, denies and allows again.</summary>
-/// <param name="Id">Of a user or group.</param>
-/// <param name="Name">Of an egroup or key.</param>
+/// <summary>An ACL rule: its subject, and the flags that it grants, denies and re-allows.</summary>
+/// <param name="Id">The uid or gid, for a user or group rule.</param>
+/// <param name="Name">The name, for an egroup or key rule.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AclRule(
     AclSubject Subject,
@@ -53,7 +53,7 @@ public sealed record AclRule(
 
     public bool IsAbout(AclRule other) => Subject == other.Subject && Id == other.Id && Name == other.Name;
 
-    /// <summary>Gid 0 is in nobody's favour: too many programs run with it.</summary>
+    /// <summary>Checks whether the rule applies. Gid 0 never matches, as too many programs run with it.</summary>
     public bool Matches(Caller caller) =>
         Subject switch
         {

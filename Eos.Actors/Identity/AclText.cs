@@ -7,8 +7,9 @@ using Eos.Kernel;
 namespace Eos.Identity;
 
 /// <summary>
-/// The grammar of `sys.acl` and `user.acl`: rules `u:id:flags`, `g:id:flags`, `egroup:name:flags`, `k:key:flags`,
-/// `z:flags` with commas between. `!` before a flag denies it, `+d` and `+u` allow again what other rules deny.
+/// Parses and formats <c>sys.acl</c> and <c>user.acl</c>: comma-separated rules <c>u:id:flags</c>, <c>g:id:flags</c>,
+/// <c>egroup:name:flags</c>, <c>k:key:flags</c> and <c>z:flags</c>. <c>!</c> denies a flag; <c>+d</c> and <c>+u</c>
+/// override other rules' denials.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AclText
@@ -32,9 +33,7 @@ public static class AclText
         ("u", AclFlags.Update),
     ];
 
-    /// <summary>
-    /// The order in which EOS writes flags, each with its mark. What EOS does not write comes behind.
-    /// </summary>
+    /// <summary>The flags in the order in which EOS writes them, followed by those that EOS omits.</summary>
     private static readonly string[] Written =
     [
         "r",
@@ -71,7 +70,7 @@ public static class AclText
     private const AclFlags OnlyOfSys = AclFlags.Prepare | AclFlags.IssueTokens;
     private const AclFlags NeverGranted = AclFlags.Delete | AclFlags.Update;
 
-    /// <summary>The rules of a text with numeric ids; EINVAL for what is none.</summary>
+    /// <summary>Parses an ACL with numeric ids. Returns EINVAL if a rule is malformed.</summary>
     public static (ImmutableArray<AclRule> Rules, Refusal? Bad) Parse(string text, bool isUser)
     {
         if (text.Length == 0)
@@ -87,7 +86,7 @@ public static class AclText
     }
 
     /// <summary>
-    /// The text with numbers in place of the names of users and groups; a name that nobody knows stays, and is refused
+    /// Replaces the user and group names in an ACL with their ids. An unknown name is left in place, and is rejected
     /// later.
     /// </summary>
     public static string Numbered(string text, Func<string, uint?> user, Func<string, uint?> group) =>
@@ -108,7 +107,7 @@ public static class AclText
 
     public static string Write(IEnumerable<AclRule> rules) => string.Join(',', rules);
 
-    /// <param name="name">What a user's or group's number reads as; null: the number.</param>
+    /// <param name="name">Returns the name of the rule's user or group. If null, the id is written.</param>
     public static string Write(AclRule rule, Func<AclRule, string>? name)
     {
         var text = new StringBuilder(
@@ -131,7 +130,7 @@ public static class AclText
         return text.ToString();
     }
 
-    /// <summary>Whether a rule has a flag, which `!` or `+` may stand before.</summary>
+    /// <summary>Checks whether a rule has a flag, given with an optional <c>!</c> or <c>+</c> prefix.</summary>
     private static bool Says(AclRule rule, string text) =>
         text[0] switch
         {
@@ -140,11 +139,11 @@ public static class AclText
             _ => rule.Grants.HasFlag(FlagAt(text, 0)!.Value.Flag),
         };
 
-    /// <summary>Flags as in a rule, of nobody in particular; null: not flags.</summary>
+    /// <summary>Parses flags into a rule that applies to everybody. Returns null if they are invalid.</summary>
     public static AclRule? ParseFlags(string flags, bool isUser) =>
         ParseFlags(new AclRule(AclSubject.Everybody, 0, "", 0, 0, 0), flags, isUser);
 
-    /// <summary>Whom a rule is about, and where its flags begin, behind a `:` or another mark; null: nobody.</summary>
+    /// <summary>Parses a rule's subject, and returns it with its length, or null if it is invalid.</summary>
     public static (AclRule Rule, int Length)? ParseSubject(string text)
     {
         if (Head(text) is not { } head)
@@ -156,7 +155,7 @@ public static class AclText
             : null;
     }
 
-    /// <summary>The flag that begins at a place, and how long it is; null: none.</summary>
+    /// <summary>Returns the flag at an offset and its length, or null if there is none.</summary>
     internal static (AclFlags Flag, int Length)? FlagAt(string text, int at)
     {
         if (at + 1 < text.Length && text[at] == 'w' && text[at + 1] == 'o')
@@ -207,7 +206,7 @@ public static class AclText
         return rule.SaysNothing ? null : rule;
     }
 
-    /// <summary>The part before the mark behind which flags begin.</summary>
+    /// <summary>Splits off the subject of a rule, which ends at the <c>:</c> or <c>=</c> before the flags.</summary>
     private static (AclSubject Subject, string Name, int Length)? Head(string text)
     {
         if (text.Length > 1 && text[0] == 'z' && text[1] is ':' or '=')

@@ -11,106 +11,103 @@ namespace Eos.Identity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Caller(uint Uid, uint Gid)
 {
-    /// <summary>Users with this id, and members of <see cref="AdminGroup"/>, administrate.</summary>
+    /// <summary>The uid of the administrator. Members of <see cref="AdminGroup"/> are administrators too.</summary>
     public const uint AdminUser = 3;
     public const uint AdminGroup = 4;
 
-    /// <summary>May read everything, as EOS's own services do.</summary>
+    /// <summary>The uid that may read everything, which EOS's own services use.</summary>
     public const uint DaemonUser = 2;
 
     public static readonly Caller Root = new(0, 0);
 
-    /// <summary>Groups beside <see cref="Gid"/>.</summary>
+    /// <summary>The supplementary groups, in addition to <see cref="Gid"/>.</summary>
     public ImmutableArray<uint> Gids { get; init; } = [];
 
-    /// <summary>Was given the right to act for others. No bearer of a token has it.</summary>
+    /// <summary>Whether the caller may act as other users. Never true for the bearer of a token.</summary>
     public bool IsSudoer { get; init; }
 
-    /// <summary>Names of the groups that rules with `egroup:` mean.</summary>
+    /// <summary>The group names that <c>egroup:</c> rules are matched with.</summary>
     public ImmutableArray<string> Groups { get; init; } = [];
 
-    /// <summary>The key that rules with `k:` mean; empty: none.</summary>
+    /// <summary>The key that <c>k:</c> rules are matched with, or empty if there is none.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>What the caller calls its application.</summary>
+    /// <summary>The application name that the caller reports.</summary>
     public string App { get; init; } = "";
 
-    /// <summary>How it was proved who it is, and the name that was proved, as `sss:ann`; empty: not at all.</summary>
+    /// <summary>The authentication method and name, such as <c>sss:ann</c>, or empty if unauthenticated.</summary>
     public string Auth { get; init; } = "";
 
     /// <summary>
-    /// What spaces say of the rules in directories: the same for all callers, sent along because directories know no
-    /// configuration.
+    /// The permission attributes set on spaces. They are the same for all callers, and are sent along because
+    /// directories have no access to the configuration.
     /// </summary>
     public ImmutableArray<SpaceRule> SpaceRules { get; init; } = [];
 
-    /// <summary>
-    /// What directories have that others are linked to: sent along because directories do not ask each other.
-    /// </summary>
+    /// <summary>The attributes of linked directories, sent along because directories do not query each other.</summary>
     public ImmutableArray<LinkedAttribute> Links { get; init; } = [];
 
-    /// <summary>Rights that come from a token and take the place of all others; null: none.</summary>
+    /// <summary>The rights from a token, which replace all other rights, or null if there is no token.</summary>
     public TokenGrant? Token { get; init; }
 
-    /// <summary>Seconds since 1970, by which locks of WebDAV are judged. 0: a step that no lock holds up.</summary>
+    /// <summary>The request time for lock and retention checks, in Unix seconds. 0 skips the checks.</summary>
     internal long AsksAt { get; init; }
 
-    /// <summary>The gateway can't vouch for <see cref="AsksAt"/>, so no retention has ended.</summary>
+    /// <summary>Whether <see cref="AsksAt"/> is unreliable, in which case no retention period expires.</summary>
     internal bool IsExpiryPaused { get; init; }
 
-    /// <summary>The locks of WebDAV that the request names, with blanks between.</summary>
+    /// <summary>The space-separated ids of the WebDAV locks that the request presents.</summary>
     internal string LockIds { get; init; } = "";
 
-    /// <summary>
-    /// What the caller may do in the version directory that the request is about. Null: there is none.
-    /// </summary>
+    /// <summary>The caller's rights in the version directory that the request targets, or null if none.</summary>
     internal VersionAccess? Versions { get; init; }
 
-    /// <summary>The file that a hard link has opened in a directory out of the caller's reach. Null: none.</summary>
+    /// <summary>The file reached by a hard link in a directory that the caller cannot access, or null.</summary>
     internal LinkedFile? Linked { get; init; }
 
-    /// <summary>A grant or policy of a bucket lends these permissions, which open no file of the owner alone.</summary>
+    /// <summary>Whether the rights come from a bucket grant or policy, which excludes owner-only files.</summary>
     internal bool IsLent { get; init; }
 
-    /// <summary>As all roles: not with a token, which says all that its bearer may do.</summary>
+    /// <summary>Whether the caller is root. Like all roles, it does not apply to the bearer of a token.</summary>
     public bool IsRoot => Uid == 0 && Token is null;
 
     public bool IsAdmin => Token is null && (Uid == AdminUser || IsIn(AdminGroup));
 
-    /// <summary>Reads everything.</summary>
+    /// <summary>Whether the caller is the daemon user, which may read everything.</summary>
     public bool IsDaemon => Uid == DaemonUser && Token is null;
 
-    /// <summary>Root, a sudoer or an administrator.</summary>
+    /// <summary>Whether the caller is root, a sudoer or an administrator.</summary>
     public bool IsPrivileged => IsRoot || IsSudoer || IsAdmin;
 
     public bool IsIn(uint gid) => Gid == gid || Gids.Contains(gid);
 }
 
-/// <summary>A file with hard links, in its home.</summary>
+/// <summary>A file with hard links, and the directory that holds its record.</summary>
 internal sealed record LinkedFile(DirectoryId Home, FileId File);
 
-/// <summary>Versions have the permissions of their file, which their own directory does not know.</summary>
+/// <summary>Carries a file's permissions to its version directory, which does not store them.</summary>
 internal sealed record VersionAccess(DirectoryId Directory, bool MayRead, bool MayRemove);
 
-/// <summary>What a token grants, and where.</summary>
-/// <param name="Permission">The flags of one ACL rule, as `rwx`.</param>
+/// <summary>The rights that a token grants, and the paths that they apply to.</summary>
+/// <param name="Permission">The flags of one ACL rule, such as <c>rwx</c>.</param>
 /// <param name="Paths">
-/// A file or directory each. Gateways compare them with all that a request touches: directories don't know their paths.
+/// The files and directories. Gateways check them for every path that a request touches, because directories do not
+/// know their own paths.
 /// </param>
-/// <param name="Tree">Everything below too.</param>
+/// <param name="Tree">Whether everything below the paths is included.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths, bool Tree)
 {
-    /// <summary>The user who issued it, and who can't give more than he may do himself. Null: root did.</summary>
+    /// <summary>The issuing user, whose own rights limit the token, or null if root issued it.</summary>
     public TokenIssuer? Issuer { get; init; }
 
     /// <summary>
-    /// The user for whose directory root has issued it. That user can move directories of others there, so the token
-    /// gives no more in those than he has. Null: there is none.
+    /// The user for whose directory root issued the token, or null. This user can move other users' directories there,
+    /// so in those the token is limited to this user's rights.
     /// </summary>
     internal TokenIssuer? DirectoryOwner { get; init; }
 
-    /// <summary>The user whose own rights limit the token in a directory of that owner. Null: nobody's do.</summary>
+    /// <summary>Returns the user whose rights limit the token in a directory of <c>owner</c>, or null.</summary>
     internal TokenIssuer? LimitIn(uint owner, uint bearer)
     {
         if (DirectoryOwner is not { } user)
@@ -120,6 +117,6 @@ public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths,
     }
 }
 
-/// <summary>Who issued a token: a user with his group and further groups, as <see cref="Caller"/> has them.</summary>
+/// <summary>The user who issued a token, with the same group information as a <see cref="Caller"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenIssuer(uint Uid, uint Gid, ImmutableArray<uint> Gids, ImmutableArray<string> Groups);

@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Identity;
 
-/// <summary>The bytes of a caller. One with nothing but its two numbers costs two fields.</summary>
+/// <summary>Encodes a caller. A caller with only a uid and a gid takes two fields.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CallerWire
 {

@@ -6,18 +6,18 @@ using Eos.Fst;
 
 namespace Eos.Identity;
 
-/// <summary>The code in a link of `eos console`. Nothing is stored until it becomes a session.</summary>
-/// <param name="Id">Of the session that it begins; so it counts once.</param>
-/// <param name="Expires">Seconds since 1970, from when on it logs nobody in.</param>
-/// <param name="Ends">When its session ends.</param>
+/// <summary>The code in a link from <c>eos console</c>. Nothing is stored until it starts a session.</summary>
+/// <param name="Id">The id of the session that the link starts, so that the link works only once.</param>
+/// <param name="Expires">The expiry time of the link, in Unix seconds.</param>
+/// <param name="Ends">The expiry time of its session.</param>
 internal sealed record ConsoleLink(string Id, uint Uid, uint Gid, long Expires, long Ends)
 {
     public const long LifeSeconds = 600;
 
-    /// <summary>Of who has asked for it. Empty: the format of the instance records none.</summary>
+    /// <summary>The lineage of the link's requester, or empty if the instance's format records none.</summary>
     public string Lineage { get; init; } = "";
 
-    /// <summary>Null: the instance has not signed it.</summary>
+    /// <summary>Parses a code. Returns null if it is malformed or not signed by this instance.</summary>
     public static ConsoleLink? Open(string code, CapabilityKeys keys)
     {
         if (

@@ -6,11 +6,11 @@ using Eos.Kernel;
 namespace Eos.Identity;
 
 /// <summary>
-/// A browser that has logged in: a row of the configuration's section `console`, so that every node knows it. The
-/// browser shows `console.ID.SECRET` as its login.
+/// A browser login, stored in the configuration section <c>console</c> so that every node accepts it. The browser sends
+/// <c>console.ID.SECRET</c> as its login.
 /// </summary>
-/// <param name="Ends">Seconds since 1970.</param>
-/// <param name="Digest">Of the secret.</param>
+/// <param name="Ends">The expiry time, in Unix seconds.</param>
+/// <param name="Digest">The digest of the secret.</param>
 internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Digest)
 {
     public const string Section = "console";
@@ -22,16 +22,16 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
 
     public bool IsLoggedOut => Digest == NoDigest;
 
-    /// <summary>The login of a password has a colon, whatever its user is called.</summary>
+    /// <summary>Checks for a session login. A password login always has a colon, so it never matches.</summary>
     public static bool IsOne(string login) =>
         login.StartsWith(Prefix, StringComparison.Ordinal) && !login.Contains(':', StringComparison.Ordinal);
 
     public static string LoginOf(string id, string secret) => $"{Prefix}{id}.{secret}";
 
-    /// <summary>Empty: it is no login of this form.</summary>
+    /// <summary>Returns the session id in a login, or an empty string if it is not a session login.</summary>
     public static string IdOf(string login) => IsOne(login) && login.Split('.') is [_, var id, _] ? id : "";
 
-    /// <summary>The first of the sessions that have led to this one. They end together.</summary>
+    /// <summary>Returns the id of the root session that this one derives from. A family ends together.</summary>
     public static string FamilyOf(string id) => id.Split('-')[0];
 
     public static string CredentialOf(string id) => CredentialIds.Console + FamilyOf(id);
@@ -42,7 +42,7 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
         where session is not null
         select (pair.Key, session);
 
-    /// <summary>Null: it is not as <see cref="Write"/> makes it.</summary>
+    /// <summary>Parses the output of <see cref="Write"/>. Returns null if it is malformed.</summary>
     public static ConsoleSession? Parse(string? text) =>
         text?.Split(' ') is [var user, var group, var end, var digest]
         && uint.TryParse(user, CultureInfo.InvariantCulture, out var uid)
@@ -51,7 +51,7 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
             ? new ConsoleSession(uid, gid, ends, digest)
             : null;
 
-    /// <summary>Null: the login stands for no session that lasts.</summary>
+    /// <summary>Returns the session of a login, or null if the login is invalid or has expired.</summary>
     public static ConsoleSession? Find(string login, IReadOnlyDictionary<string, string> section, Instant now)
     {
         if (Parse(section.GetValueOrDefault(IdOf(login))) is not { } session || session.Ends <= now.Seconds)
@@ -59,7 +59,7 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
         return Passwords.HasDigest(login.Split('.')[^1], session.Digest) ? session : null;
     }
 
-    /// <summary>The row stays as long as its link could be shown again.</summary>
+    /// <summary>Ends the session. The row is kept for as long as its link could be replayed.</summary>
     public ConsoleSession LogOut(Instant now) =>
         this with
         {

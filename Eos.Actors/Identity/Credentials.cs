@@ -2,32 +2,32 @@ using System.ComponentModel;
 
 namespace Eos.Identity;
 
-/// <summary>What a caller says of itself, and how much of that is proved.</summary>
-/// <param name="Host">Where it says to be.</param>
+/// <summary>The identity that a caller states, and how it was authenticated.</summary>
+/// <param name="Host">The host that the caller reports.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Credentials(Proof Proof, uint Uid, uint Gid, string Name, string Host, string App)
 {
-    /// <summary>The role that is wanted; null: the caller's own.</summary>
+    /// <summary>The id of the requested role, or null to keep the caller's own.</summary>
     public uint? RoleUid { get; init; }
 
     /// <inheritdoc cref="RoleUid"/>
     public uint? RoleGid { get; init; }
 
-    /// <summary>A key that stands for a user, from a gateway; empty: none.</summary>
+    /// <summary>A key from a gateway that maps to a user, or empty if there is none.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>The text of a token; empty: none.</summary>
+    /// <summary>The text of a token, or empty if there is none.</summary>
     public string Token { get; init; } = "";
 
-    /// <summary>Of one that has proved nothing, by what endpoint it comes: what gateway rules go by.</summary>
+    /// <summary>The endpoint that an unauthenticated caller used, for matching trusted proxy rules.</summary>
     public string Door { get; init; } = "none";
 
-    /// <summary>What VOMS or the issuer of a token says of it; null: nothing.</summary>
+    /// <summary>The attributes asserted by VOMS or a token issuer, or null if there are none.</summary>
     internal Endorsement? Endorsement { get; init; }
 
     public string Protocol => Proof == Proof.None ? Door : ProtocolOf(Proof);
 
-    /// <summary>EOS's name for an authentication method, as rules and listings have it.</summary>
+    /// <summary>Returns EOS's name for an authentication method, as used in rules and listings.</summary>
     public static string ProtocolOf(Proof proof) =>
         proof switch
         {

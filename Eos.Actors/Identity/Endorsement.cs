@@ -2,11 +2,11 @@ using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>What a third party has signed about a caller, and a port has verified.</summary>
-/// <param name="Groups">One a line, the first first: attributes of VOMS, or the groups in a token.</param>
+/// <summary>A caller's attributes that a third party has signed and an endpoint has verified.</summary>
+/// <param name="Groups">The VOMS attributes or the token's groups, one per line, in their original order.</param>
 internal sealed record Endorsement(string Groups)
 {
-    /// <summary>The scopes of the WLCG's profile and of SciTokens.</summary>
+    /// <summary>The scopes of the WLCG token profile and of SciTokens.</summary>
     private static readonly Dictionary<string, Activities> Known = new()
     {
         ["storage.read"] = Reading,
@@ -22,13 +22,13 @@ internal sealed record Endorsement(string Groups)
     private const Activities Creating = Activities.ReadMetadata | Activities.Upload | Activities.Manage;
     private const Activities Modifying = Creating | Activities.Delete | Activities.UpdateMetadata;
 
-    /// <summary>The URL of the token's issuer; empty: the groups are of VOMS.</summary>
+    /// <summary>The URL of the token's issuer, or empty if the groups come from VOMS.</summary>
     public string Issuer { get; init; } = "";
 
-    /// <summary>Where the paths of the issuer's scopes begin.</summary>
+    /// <summary>The base directory for the paths in the issuer's scopes.</summary>
     public string Directory { get; init; } = "";
 
-    /// <summary>The token's claim `scope`: words with blanks between.</summary>
+    /// <summary>The token's <c>scope</c> claim, a space-separated list.</summary>
     public string Scope { get; init; } = "";
 
     private IEnumerable<string> GroupNames => Groups.Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -40,8 +40,8 @@ internal sealed record Endorsement(string Groups)
             .Where(text => Known.ContainsKey(text[0]) || text[0].StartsWith("storage.", StringComparison.Ordinal));
 
     /// <summary>
-    /// The rules that could name the caller, the best first. The rule for a whole issuer counts only for tokens that
-    /// say what they may do with storage: the issuer gives others to everybody who can log in there.
+    /// Returns the mapping rules that could match, most specific first. The rule for a whole issuer applies only to
+    /// tokens with storage scopes, because the issuer gives other tokens to anyone who can log in.
     /// </summary>
     public IEnumerable<MapRule> RulesFor(string subject)
     {
@@ -51,13 +51,13 @@ internal sealed record Endorsement(string Groups)
         return (StorageScopes.Any() ? patterns.Append(Issuer) : patterns).Select(one => new MapRule("oauth2", one));
     }
 
-    /// <summary>A token without scopes for storage may do in the issuer's directory all that its user may.</summary>
+    /// <summary>Returns the scopes. Without storage scopes, the issuer's whole directory is allowed.</summary>
     public Scopes ReadScopes() =>
         StorageScopes.Any()
             ? new Scopes([.. StorageScopes.Select(ReadScope).OfType<Scope>()])
             : new Scopes([new Scope(Activities.All, Directory)]);
 
-    /// <summary>Null: it is not known, has no absolute path, or would leave the issuer's directory.</summary>
+    /// <summary>Parses a scope. Returns null if it is unknown, relative, or outside the base directory.</summary>
     private Scope? ReadScope(string[] text)
     {
         if (text is not [var name, ['/', ..] escaped] || !Known.TryGetValue(name, out var activities))
@@ -68,7 +68,7 @@ internal sealed record Endorsement(string Groups)
             : new Scope(activities, string.Join('/', names.Prepend(Directory))) { IsDirectory = escaped.EndsWith('/') };
     }
 
-    /// <summary>`/atlas/Role=production/Capability=NULL` is `/atlas:production`, else `/atlas:` or `/atlas`.</summary>
+    /// <summary>Returns a VOMS attribute's patterns: <c>/atlas:production</c>, <c>/atlas:</c>, <c>/atlas</c>.</summary>
     private static IEnumerable<string> VomsPatterns(string attribute)
     {
         const string rolePrefix = "Role=";

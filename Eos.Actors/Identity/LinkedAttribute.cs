@@ -2,8 +2,8 @@ using System.ComponentModel;
 
 namespace Eos.Identity;
 
-/// <summary>An attribute that directories take from another one, to which they are linked.</summary>
-/// <param name="Link">The path of that directory, as it is written where it is linked.</param>
-/// <param name="Key">Empty: says only that it is known what that directory has.</param>
+/// <summary>An attribute that directories inherit from a directory that they link to.</summary>
+/// <param name="Link">The path of the linked directory, as written in the link.</param>
+/// <param name="Key">The attribute name. An empty key only marks the link as resolved.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkedAttribute(string Link, string Key, string Value);

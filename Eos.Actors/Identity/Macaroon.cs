@@ -6,28 +6,28 @@ using System.Text;
 
 namespace Eos.Identity;
 
-/// <summary>The user whom a macaroon stands for, and what its caveats leave of his rights.</summary>
+/// <summary>The user that a macaroon represents, and the scopes that its caveats allow.</summary>
 internal sealed record MacaroonBearer(uint Uid, uint Gid, Scopes Scopes)
 {
     public string Lineage { get; init; } = "";
 }
 
 /// <summary>
-/// A macaroon in the first format of libmacaroons. Each caveat signs with the signature before it, so that everybody
-/// can add caveats and nobody can take one away.
+/// A macaroon in libmacaroons format v1. Each caveat is signed with the previous signature as the key, so anyone can
+/// add a caveat but nobody can remove one.
 /// </summary>
 internal sealed record Macaroon(string Location, string Identifier, ImmutableArray<string> Caveats, byte[] Signature)
 {
     public const int MaxCaveats = 64;
     public const int MaxText = 16 * 1024;
 
-    /// <summary>A packet begins with its whole length in so many hexadecimal digits.</summary>
+    /// <summary>The number of hexadecimal digits in a packet's prefix, which holds its total length.</summary>
     private const int Digits = 4;
 
     public static Macaroon Create(string location, string identifier, byte[] key) =>
         new(location, identifier, [], Sign(key, identifier));
 
-    /// <summary>Whether a text begins as macaroons do: with the packet `location`.</summary>
+    /// <summary>Checks whether a text starts like a macaroon, with a <c>location</c> packet.</summary>
     public static bool IsOne(string text)
     {
         const int head = 16;
@@ -37,7 +37,7 @@ internal sealed record Macaroon(string Location, string Identifier, ImmutableArr
             && Base64Url.DecodeFromChars(text.AsSpan(0, head)).AsSpan(Digits).SequenceEqual("location"u8);
     }
 
-    /// <summary>Null: it is malformed, too large, or has a caveat for a third party.</summary>
+    /// <summary>Parses a macaroon. Returns null if it is malformed, too large or has a third-party caveat.</summary>
     public static Macaroon? Parse(string text)
     {
         if (text.Length > MaxText || !Ascii.IsValid(text) || !Base64Url.IsValid(text))

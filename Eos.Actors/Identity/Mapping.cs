@@ -5,19 +5,19 @@ using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>Who a caller is, or why it is nobody here at all.</summary>
+/// <summary>The result of identity mapping: the caller's identity, and an error if it is rejected.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Mapped(VirtualIdentity Who, Refusal? Refusal);
 
 /// <summary>
-/// Turns what a caller says, and what it has proved, into who it is. In EOS's order: nobody; the id that its credential
-/// has by name, if that authentication method is allowed; what a trusted proxy says of its users; root is a sudoer; a
-/// key; a token; what the rules say of the name; the role that it wants.
+/// Maps credentials to an identity. As in EOS, it starts with nobody and applies in order: the authenticated name, if
+/// the method is enabled; the user that a trusted proxy reports; root as sudoer; a key; a token; the mapping rules for
+/// the name; the requested role.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Mapping
 {
-    /// <param name="open">Opens the text of a token.</param>
+    /// <param name="open">Decodes and verifies a token.</param>
     public static Mapped Map(Credentials c, VidBook book, UserBook users, Func<string, TokenCheck> open)
     {
         var who = Base(c, book, users) with { Geotag = book.GeotagOf(c.Host) };
@@ -26,7 +26,7 @@ public static class Mapping
         who = ByEndorsement(c, ByRule(c, who, book, users), book, users);
         if (c is { Proof: Proof.Issuer, Endorsement: { } token })
             return Scoped(c, who, token.ReadScopes(), book);
-        var isSudoer = IsSudoer(who, book); // also with a token, which takes the right itself away
+        var isSudoer = IsSudoer(who, book); // Checked first, because a token clears the sudoer flag.
         if (c.Token.Length > 0)
         {
             var (bearer, refusal) = ByToken(c, who, book, users, open(c.Token));
@@ -38,7 +38,7 @@ public static class Mapping
         return Named(InRole(c, Allowed(who, book), isSudoer, book, users));
     }
 
-    /// <summary>The bearer of a macaroon is its user, whatever else it has proved.</summary>
+    /// <summary>Maps the bearer of a macaroon to its user, regardless of other credentials.</summary>
     internal static Mapped Map(Credentials c, MacaroonBearer bearer, VidBook book, UserBook users)
     {
         var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = Proof.Macaroon };
@@ -50,7 +50,7 @@ public static class Mapping
         return Scoped(c, who, bearer.Scopes, book);
     }
 
-    /// <summary>A console session or a stored login is its user, with the rights that he has now.</summary>
+    /// <summary>Maps a console session or a stored login to its user, with the user's current rights.</summary>
     internal static Mapped Map(Credentials c, Proof method, (uint Uid, uint Gid) user, VidBook book, UserBook users)
     {
         var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = method };
@@ -58,7 +58,7 @@ public static class Mapping
         return Named(InRole(c, Allowed(who, book), IsSudoer(who, book), book, users));
     }
 
-    /// <summary>A bearer with scopes takes no role, and is never root, whose rights reach beyond paths.</summary>
+    /// <summary>Applies scopes. The bearer cannot take a role or be root, whose rights go beyond paths.</summary>
     private static Mapped Scoped(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
     {
         if (who.Uid == 0 || (c.RoleUid ?? who.Uid) != who.Uid || (c.RoleGid ?? who.Gid) != who.Gid)
@@ -67,7 +67,7 @@ public static class Mapping
         return Named(new Mapped(who with { Scopes = scopes, Caller = caller }, null));
     }
 
-    /// <summary>As `sys.owner.auth` names it: `sss:ann`.</summary>
+    /// <summary>Sets the authenticated name that <c>sys.owner.auth</c> matches, such as <c>sss:ann</c>.</summary>
     private static Mapped Named(Mapped mapped) =>
         mapped.Who.Proof == Proof.None
             ? mapped
@@ -80,9 +80,9 @@ public static class Mapping
             };
 
     /// <summary>
-    /// Holders of the instance's key are believed their number, processes on a node's machine have theirs from the
-    /// kernel, and others that of their name, from the node that has seen their credential. The subject of a
-    /// certificate is nobody here unless a rule names it: certificate authorities do not assign this instance's ids.
+    /// Returns the identity before rules apply. Holders of the instance's key may state any uid, local processes get
+    /// theirs from the kernel, and other callers get the uid of their name from the node that authenticated them. A
+    /// certificate subject is nobody unless a rule maps it, as CAs do not assign this instance's ids.
     /// </summary>
     private static VirtualIdentity Base(Credentials c, VidBook book, UserBook users)
     {
@@ -103,7 +103,7 @@ public static class Mapping
             : nobody;
     }
 
-    /// <summary>An S3 key or a password stores a group, of which its user may be no member any more.</summary>
+    /// <summary>Checks whether the user has left the group that is stored with an S3 key or password.</summary>
     private static bool HasLeftGroup(Credentials c, VidBook book, UserBook users) =>
         c.Proof is Proof.AccessKey or Proof.Password
         && c.Uid != 0
@@ -113,7 +113,7 @@ public static class Mapping
         && !users.GroupsOf(c.Uid).Contains(c.Gid)
         && !book.Gids.GetValueOrDefault(c.Uid, []).Contains(c.Gid);
 
-    /// <summary>A machine whose users are believed: `tident:"*@host":uid`.</summary>
+    /// <summary>Checks whether the caller's host is a trusted proxy: <c>tident:"*@host":uid</c>.</summary>
     private static bool IsGateway(Credentials c, VidBook book) =>
         book.Maps.ContainsKey(new MapRule("tident", $"*@{c.Host}"))
         || book.Maps.ContainsKey(new MapRule("tident", $"{c.Protocol}@{c.Host}"));
@@ -133,8 +133,8 @@ public static class Mapping
     }
 
     /// <summary>
-    /// `vid set map -sss name vuid:… vgid:…`. A certificate is the same user by `gsi` as by `https`, unless a rule says
-    /// otherwise.
+    /// Applies rules of the form <c>vid set map -sss name vuid:… vgid:…</c>. A certificate maps to the same user by
+    /// <c>gsi</c> as by <c>https</c>, unless it has its own <c>gsi</c> rule.
     /// </summary>
     private static VirtualIdentity ByRule(Credentials c, VirtualIdentity who, VidBook book, UserBook users)
     {
@@ -146,7 +146,7 @@ public static class Mapping
         return book.Maps.TryGetValue(rule, out var ids) ? ToIdentity(Ids(ids, who), who, users) : who;
     }
 
-    /// <summary>`vid set map -voms /atlas:production …` and `-oauth2 ISSUER#group:/atlas …`.</summary>
+    /// <summary>Applies the <c>-voms</c> and <c>-oauth2</c> rules of <c>vid set map</c>.</summary>
     private static VirtualIdentity ByEndorsement(Credentials c, VirtualIdentity who, VidBook book, UserBook users) =>
         c.Endorsement?.RulesFor(c.Name).FirstOrDefault(book.Maps.ContainsKey) is { Protocol: not null } rule
             ? ToIdentity(Ids(book.Maps[rule], who), who, users)
@@ -177,8 +177,8 @@ public static class Mapping
     }
 
     /// <summary>
-    /// Whoever is not root issues tokens in his own name only. Null: root did. A user whom this node does not know has
-    /// no rights here.
+    /// Returns the issuing user, or null for root. Other users can issue tokens only in their own name. A user that is
+    /// unknown on this node has no rights.
     /// </summary>
     private static TokenIssuer? IssuerOf(EosToken token, UserBook users)
     {
@@ -209,7 +209,7 @@ public static class Mapping
 
     private static bool IsSudoer(VirtualIdentity who, VidBook book) => who.Uid == 0 || book.Sudoers.Contains(who.Uid);
 
-    /// <summary>A role is taken by those who have it, and by sudoers.</summary>
+    /// <summary>Switches to the requested role, if the caller is allowed that role or is a sudoer.</summary>
     private static Mapped InRole(Credentials c, VirtualIdentity who, bool isSudoer, VidBook book, UserBook users)
     {
         if (c.RoleUid is null && c.RoleGid is null)
@@ -246,7 +246,7 @@ public static class Mapping
     private static (uint Uid, uint Gid) Ids(MappedIds ids, VirtualIdentity who) =>
         (ids.Uid ?? who.Uid, ids.Gid ?? who.Gid);
 
-    /// <summary>The same caller as that user and group, with the further groups that the node knows of it.</summary>
+    /// <summary>Returns the caller with the given uid and gid, and that user's supplementary groups.</summary>
     private static VirtualIdentity ToIdentity(
         (uint Uid, uint Gid) ids,
         VirtualIdentity who,

@@ -3,14 +3,14 @@ using Eos.Api;
 
 namespace Eos.Identity;
 
-/// <summary>What the configuration keeps of a password, in the section `password` under its id.</summary>
-/// <param name="Made">Seconds since 1970.</param>
-/// <param name="Label">What its user calls it.</param>
+/// <summary>The stored form of a password, in the configuration section <c>password</c> under its id.</summary>
+/// <param name="Made">The creation time, in Unix seconds.</param>
+/// <param name="Label">The name that the user gave the password.</param>
 internal sealed record PasswordRow(uint Uid, uint Gid, string Digest, long Made, string Label)
 {
     public const string Section = "password";
 
-    /// <summary>Null: it is not as <see cref="Write"/> makes it.</summary>
+    /// <summary>Parses the output of <see cref="Write"/>. Returns null if it is malformed.</summary>
     public static PasswordRow? Parse(string text) =>
         text.Split(' ', 5) is [var user, var group, var digest, var time, var label]
         && uint.TryParse(user, CultureInfo.InvariantCulture, out var uid)
@@ -19,8 +19,8 @@ internal sealed record PasswordRow(uint Uid, uint Gid, string Digest, long Made,
             ? new PasswordRow(uid, gid, digest, made, label)
             : null;
 
-    /// <summary>The row of a login; null: the user has no such password.</summary>
-    /// <param name="login">`user:password`, the user by name or number.</param>
+    /// <summary>Returns the row that matches a login, or null if the user has no such password.</summary>
+    /// <param name="login"><c>user:password</c>, where the user is a name or a uid.</param>
     public static PasswordRow? Find(string login, IReadOnlyDictionary<string, string> section, UserBook users)
     {
         if (login.Split(':', 2) is not [var user, var password])

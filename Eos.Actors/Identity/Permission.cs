@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Identity;
 
-/// <summary>The permission bits of one class of callers.</summary>
+/// <summary>The permission bits of the owner, the group or others.</summary>
 [Flags]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Need
@@ -13,17 +13,17 @@ public enum Need
     Read = 4,
 }
 
-/// <summary>Permission by mode bits: owner, group, others, as in POSIX.</summary>
+/// <summary>Evaluates POSIX mode bits for the owner, the group and others.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Permission
 {
-    /// <summary>Only owners of a file or of the directory may remove or rename there.</summary>
+    /// <summary>The sticky bit: only the file's or the directory's owner may remove or rename an entry.</summary>
     public const uint Sticky = 0x200;
 
-    /// <summary>New directories take over mode and extended attributes. EOS sets it by default.</summary>
+    /// <summary>The bit that makes subdirectories inherit mode and attributes. EOS sets it by default.</summary>
     public const uint Inherit = 0x400;
 
-    /// <summary>What the bits give to this caller.</summary>
+    /// <summary>Returns the permissions that the mode bits grant to a caller.</summary>
     public static Need FindNeeds(uint mode, uint ownerUid, uint ownerGid, Caller caller) =>
         (Need)(
             (

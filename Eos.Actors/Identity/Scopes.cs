@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Eos.Identity;
 
-/// <summary>What a macaroon or the token of an issuer lets its bearer do.</summary>
+/// <summary>Specifies the actions that a macaroon or an external issuer's token allows.</summary>
 [Flags]
 internal enum Activities
 {
@@ -11,35 +11,33 @@ internal enum Activities
     List = 1 << 1,
     Download = 1 << 2,
 
-    /// <summary>New files and directories.</summary>
+    /// <summary>Creating files and directories.</summary>
     Upload = 1 << 3,
 
-    /// <summary>Removals. With <see cref="Upload"/> or <see cref="Manage"/> also to replace what is there.</summary>
+    /// <summary>Removing entries. With <see cref="Upload"/> or <see cref="Manage"/>, also replacing.</summary>
     Delete = 1 << 4,
 
-    /// <summary>Renames, links and new directories.</summary>
+    /// <summary>Renaming entries, and creating links and directories.</summary>
     Manage = 1 << 5,
     UpdateMetadata = 1 << 6,
     Stage = 1 << 7,
     All = (1 << 8) - 1,
 }
 
-/// <summary>Activities at a path and below it. The path has no slash at its end.</summary>
+/// <summary>The activities allowed at and below a path. The path has no trailing slash.</summary>
 internal readonly record struct Scope(Activities Activities, string Path)
 {
-    /// <summary>The issuer wrote the path with a trailing slash, so it does not cover a file of that name.</summary>
+    /// <summary>Whether the issuer's path had a trailing slash, and so excludes a file of that name.</summary>
     public bool IsDirectory { get; init; }
 }
 
-/// <summary>
-/// All that a bearer may do of what its user may. Scopes give no right: modes and rules count as for the user.
-/// </summary>
+/// <summary>Restricts a bearer to part of its user's rights. Mode bits and ACLs still apply.</summary>
 internal sealed record Scopes(ImmutableArray<Scope> All)
 {
-    /// <summary>What the present request needs at each path that it touches.</summary>
+    /// <summary>The activities that the current request needs at each path that it touches.</summary>
     public Activities Needed { get; init; } = Activities.All;
 
-    /// <summary>The request may also touch the directories above a scope: it looks at them, or makes them.</summary>
+    /// <summary>Whether the request may also stat or create the ancestor directories of a scope.</summary>
     public bool OpensWay { get; init; }
 
     public static bool IsWithin(string path, string top) =>
@@ -59,7 +57,7 @@ internal sealed record Scopes(ImmutableArray<Scope> All)
             All = All.RemoveAll(scope => scope.IsDirectory && scope.Path == path),
         };
 
-    /// <summary>Whether an entry, or one below it, could be read, changed or removed only after a rename.</summary>
+    /// <summary>Checks whether a rename would give the bearer new rights to an entry or its subtree.</summary>
     public bool GainsByMove(string from, string to)
     {
         const Activities guarded =

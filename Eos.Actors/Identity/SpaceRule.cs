@@ -3,9 +3,9 @@ using System.ComponentModel;
 namespace Eos.Identity;
 
 /// <summary>
-/// What a space says of the rules in directories whose files it takes: one attribute, as it is configured, with its
-/// sign.
+/// A permission attribute that a space sets for the directories that store files in it, as configured, including its
+/// prefix sign.
 /// </summary>
-/// <param name="Space">Empty: the space of directories that name none.</param>
+/// <param name="Space">The space, or empty for directories that name no space.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpaceRule(string Space, string Key, string Value);

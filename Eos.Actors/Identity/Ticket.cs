@@ -8,45 +8,45 @@ using Eos.Wire;
 
 namespace Eos.Identity;
 
-/// <summary>What an endpoint of a node has seen with its own eyes of a caller: its word to the gateway.</summary>
-/// <param name="Uid">Of the process at the other end of a Unix socket.</param>
-/// <param name="Gid">As <paramref name="Uid"/>.</param>
-/// <param name="Name">The subject of a certificate; empty: the user's name is looked up by its number.</param>
-/// <param name="Host">Where the caller is.</param>
-/// <param name="Expires">From when on it is ignored.</param>
+/// <summary>A caller's identity as an endpoint has authenticated it, for passing to the gateway.</summary>
+/// <param name="Uid">The caller's uid. For a Unix socket, that of the peer process.</param>
+/// <param name="Gid">The caller's gid.</param>
+/// <param name="Name">The certificate subject. If empty, the user name is looked up by uid.</param>
+/// <param name="Host">The caller's host.</param>
+/// <param name="Expires">The time from which the ticket is invalid.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string Host, Instant Expires)
 {
-    /// <summary>What VOMS or the issuer of a token says of the caller; null: nothing.</summary>
+    /// <summary>The attributes asserted by VOMS or a token issuer, or null if there are none.</summary>
     internal Endorsement? Endorsement { get; init; }
 }
 
-/// <summary>A ticket that was opened and counts, or why it does not.</summary>
+/// <summary>The result of verifying a ticket: the valid ticket, or an error.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TicketCheck(Ticket? Ticket, Refusal? Refusal);
 
-/// <summary>Signs tickets for callers whose credential a port of this node has seen, for one request each.</summary>
-/// <param name="life">From then on they are ignored.</param>
+/// <summary>Signs one ticket per request for callers that an endpoint of this node has authenticated.</summary>
+/// <param name="life">The lifetime of a ticket.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 {
     public string Sign(Proof proof, (uint Uid, uint Gid) user, string name, string host) =>
         Sign(new Ticket(proof, user.Uid, user.Gid, name, host, default));
 
-    /// <summary>Gives the ticket its end.</summary>
+    /// <summary>Sets the ticket's expiry time and signs it.</summary>
     internal string Sign(Ticket ticket) => SignedTicket.Sign(ticket with { Expires = clock.Now + life }, key());
 }
 
 /// <summary>
-/// Tickets as text: base64url of the ticket and HMAC-SHA256 of it. Only nodes of the instance can sign one. Answers to
-/// what is none: EINVAL not readable, EPERM a bad signature, EKEYEXPIRED.
+/// Encodes a ticket and its HMAC-SHA256 as base64url. Only the instance's nodes can sign tickets. Verification fails
+/// with EINVAL if a ticket is malformed, EPERM if its signature is wrong, or EKEYEXPIRED.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedTicket
 {
     private const int MaxText = 16 * 1024;
 
-    /// <summary>Each request with a ticket needs one.</summary>
+    /// <summary>Caches the derived keys, because every request with a ticket needs one.</summary>
     private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<CapabilityKey, byte[]> Secrets = [];
 
     private static readonly Shape<Endorsement> Endorsed = new(
@@ -94,9 +94,7 @@ public static class SignedTicket
         r => (r.Bytes(1), r.Bytes(2))
     );
 
-    /// <summary>
-    /// A secret of its own that follows from the one that signs capabilities, so that every node has it.
-    /// </summary>
+    /// <summary>Derives the ticket key from the capability key, which every node already has.</summary>
     public static byte[] KeyOf(CapabilityKey key) =>
         [.. Secrets.GetValue(key, one => Hmac.Sha256(one.Secret.AsSpan(), "eos ticket"u8))];
 
@@ -126,7 +124,7 @@ public static class SignedTicket
         }
     }
 
-    /// <summary>The same while keys are changed: tickets of both count.</summary>
+    /// <summary>Verifies a ticket, accepting both keys during a key rotation.</summary>
     internal static TicketCheck Open(string text, CapabilityKeys keys, Instant now)
     {
         var check = Open(text, KeyOf(keys.Current), now);

@@ -4,14 +4,13 @@ using System.ComponentModel;
 namespace Eos.Identity;
 
 /// <summary>
-/// Where a token counts, by the text of paths. A directory is given with a slash at its end: the token counts for the
-/// names in it, with the tree for all below too. It never counts for the name of that directory itself, which is in the
-/// directory above.
+/// Decides which paths a token covers, by comparing path strings. A path with a trailing slash covers the entries of
+/// that directory, and with <c>Tree</c> everything below. It never covers the directory's own entry in its parent.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenScope(ImmutableArray<string> Paths, bool Tree)
 {
-    /// <summary>Entries of this directory may be made, changed and removed, as far as the token's flags go.</summary>
+    /// <summary>Checks whether the token covers creating, changing and removing a directory's entries.</summary>
     public bool HasNamesIn(string directory)
     {
         var ended = directory.EndsWith('/') ? directory : directory + "/";
@@ -20,18 +19,18 @@ public sealed record TokenScope(ImmutableArray<string> Paths, bool Tree)
         );
     }
 
-    /// <summary>What is in the directory may be listed, and what the directory is may be changed.</summary>
+    /// <summary>Checks whether the token covers listing a directory and changing its metadata.</summary>
     public bool HasDirectory(string directory) => HasNamesIn(directory) || Paths.Contains(directory);
 
-    /// <summary>The file may be read, replaced and removed.</summary>
+    /// <summary>Checks whether the token covers reading, replacing and removing a file.</summary>
     public bool HasFile(string path) => HasNamesIn(Parent(path)) || Paths.Contains(path);
 
-    /// <summary>It may be looked at, whatever it is.</summary>
+    /// <summary>Checks whether the token covers a path, as either a file or a directory.</summary>
     public bool Has(string path) => HasFile(path) || HasDirectory(path);
 
     /// <summary>
-    /// The same after a symbolic link that the bearer cannot have placed. One on the way to the token's paths leads to
-    /// what its issuer meant. One within them opens nothing: what it points to must be covered already.
+    /// Returns the scope after following a symbolic link that the bearer cannot have created. A link above the token's
+    /// paths extends the scope to its target. A link within them does not: its target must already be covered.
     /// </summary>
     public TokenScope After(string link, string target)
     {

@@ -5,13 +5,13 @@ using Eos.Api;
 
 namespace Eos.Identity;
 
-/// <summary>A token as people and programs read it: EOS's JSON.</summary>
+/// <summary>Formats a token as the JSON that EOS prints.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TokenText
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    /// <summary>Line by line.</summary>
+    /// <summary>Returns the token's JSON, split into lines.</summary>
     public static string[] Lines(EosToken token)
     {
         var body = new

@@ -5,13 +5,11 @@ using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>
-/// Users and groups of a node: names, numbers, members, as the files `passwd` and `group` have them. Immutable.
-/// </summary>
+/// <summary>A node's users, groups and memberships, from the <c>passwd</c> and <c>group</c> files. Immutable.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UserBook
 {
-    /// <summary>Added to a uid, it gives the private group of a user who has no other.</summary>
+    /// <summary>The offset that is added to a uid to get the private gid of a user without a group.</summary>
     private const uint PrivateGroups = 1 << 30;
 
     public static readonly UserBook Empty = Parse("", "");
@@ -37,12 +35,10 @@ public sealed class UserBook
         _memberships = memberships;
     }
 
-    /// <summary>The instance's own users and teams. They count before the system's.</summary>
+    /// <summary>The instance's own users and teams, which take precedence over system accounts.</summary>
     internal AccountTable Accounts { get; private init; } = AccountTable.Empty;
 
-    /// <summary>Reads both files; lines that are none are passed over, and of two for one name or number the first
-    /// counts.
-    /// </summary>
+    /// <summary>Parses both files. Skips malformed lines. For a duplicate name or id, the first line wins.</summary>
     public static UserBook Parse(string passwd, string group)
     {
         var users = ImmutableDictionary.CreateBuilder<string, (uint, uint)>(StringComparer.Ordinal);
@@ -79,7 +75,7 @@ public sealed class UserBook
         );
     }
 
-    /// <summary>With what the system says of a user: it counts before the files.</summary>
+    /// <summary>Adds a user from a system lookup, which takes precedence over the files.</summary>
     public UserBook With(SystemUser user) =>
         new(
             _users.SetItem(user.Name, (user.Uid, user.Groups[0].Gid)),
@@ -97,7 +93,7 @@ public sealed class UserBook
     internal UserBook With(AccountTable accounts) =>
         new(_users, _userNames, _groups, _groupNames, _memberships) { Accounts = accounts };
 
-    /// <summary>The number of a user, of a name or of a number as text; null: nobody has that name.</summary>
+    /// <summary>Returns the id for a name or a numeric string, or null if the name is unknown.</summary>
     public uint? Uid(string nameOrNumber) => Number(nameOrNumber) ?? Find(nameOrNumber)?.Uid;
 
     /// <inheritdoc cref="Uid"/>
@@ -106,7 +102,7 @@ public sealed class UserBook
         ?? Accounts.Gid(nameOrNumber)
         ?? (_groups.TryGetValue(nameOrNumber, out var gid) ? gid : null);
 
-    /// <summary>The name of a number; the number itself where it has none.</summary>
+    /// <summary>Returns the name for an id, or the id as text if it has no name.</summary>
     public string User(uint uid) =>
         Accounts.User(uid) is { IsRemoved: false } account ? account.Name
         : _userNames.TryGetValue(uid, out var name) && Accounts.User(name) is null ? name
@@ -121,23 +117,23 @@ public sealed class UserBook
                 : gid.ToString(CultureInfo.InvariantCulture)
         );
 
-    /// <summary>A user's own number and group; null: nobody has that name.</summary>
+    /// <summary>Returns a user's uid and primary gid, or null if the name is unknown.</summary>
     public (uint Uid, uint Gid)? Find(string name) =>
         Accounts.User(name) is { } account ? (account.Uid, account.Gid)
         : _users.TryGetValue(name, out var user) ? user
         : null;
 
-    /// <summary>The groups that a user is in beside its own.</summary>
+    /// <summary>Returns a user's supplementary groups.</summary>
     public ImmutableArray<uint> Memberships(string name) =>
         Accounts.User(name) is { } account ? GroupsOf(account.Uid) : _memberships.GetValueOrDefault(name, []);
 
-    /// <summary>The groups of the system and the teams that a user is in, beside the primary group.</summary>
+    /// <summary>Returns a user's system groups and teams, other than the primary group.</summary>
     internal ImmutableArray<uint> GroupsOf(uint uid) =>
         (_userNames.TryGetValue(uid, out var name) ? _memberships.GetValueOrDefault(name, []) : []).AddRange(
             Accounts.TeamsOf(uid)
         );
 
-    /// <summary>A user without a known group gets a private one, never that of anonymous callers.</summary>
+    /// <summary>Returns the primary gid. A user without one gets a private gid, never that of nobody.</summary>
     internal uint PrimaryGroupOf(uint uid) =>
         uid is 0 or VirtualIdentity.NobodyId ? uid
         : Find(User(uid)) is { Gid: not VirtualIdentity.NobodyId and var gid } ? gid

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Eos.Identity;
 
 /// <summary>
-/// Where a node finds its users: `/etc/passwd` and `/etc/group`. A file that can't be read counts as empty.
+/// Reads users from <c>/etc/passwd</c> and <c>/etc/group</c>. An unreadable file is treated as empty.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserFiles

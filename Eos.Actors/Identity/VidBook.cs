@@ -5,8 +5,8 @@ using System.Globalization;
 namespace Eos.Identity;
 
 /// <summary>
-/// Whether the bearer of a token acts as the user that the token names: EOS's `tokensudo`, by how the connection was
-/// proved. Append only.
+/// Specifies for which authentication methods a token's bearer acts as the token's user (EOS's <c>tokensudo</c>). New
+/// values may only be appended.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum TokenSudo
@@ -17,15 +17,15 @@ public enum TokenSudo
     Never = 3,
 }
 
-/// <summary>The ids that one pattern of one protocol stands for; null: that half is not said.</summary>
+/// <summary>The uid and gid that a rule maps callers to. A null value leaves that id unchanged.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MappedIds(uint? Uid, uint? Gid);
 
-/// <summary>A rule is named by how callers prove themselves and by a pattern of what they prove.</summary>
+/// <summary>Identifies a mapping rule by authentication method and a pattern for the caller's name.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MapRule(string Protocol, string Pattern) : IComparable<MapRule>
 {
-    /// <summary>Stands for the id that the user's name has in the password file.</summary>
+    /// <summary>The pattern that maps a user name to its id in the password file.</summary>
     public const string ByName = "<pwd>";
 
     public int CompareTo(MapRule other) =>
@@ -35,30 +35,27 @@ public readonly record struct MapRule(string Protocol, string Pattern) : ICompar
 }
 
 /// <summary>
-/// Who is who: all of EOS's `vid` rules, read from the section `vid` of the instance's configuration. Rows there:
-/// `prot:"pattern":uid` and `:gid`, `uid:uids`, `uid:gids`, `uid:root`, `geotag:prefix`, `publicaccesslevel`,
-/// `tokensudo`.
+/// The identity mapping rules (EOS's <c>vid</c>), parsed from the configuration section <c>vid</c>. Its keys are
+/// <c>prot:"pattern":uid</c> and <c>:gid</c>, <c>uid:uids</c>, <c>uid:gids</c>, <c>uid:root</c>, <c>geotag:prefix</c>,
+/// <c>publicaccesslevel</c> and <c>tokensudo</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VidBook
 {
-    /// <summary>The section of the configuration.</summary>
     public const string Section = "vid";
 
     internal const string AnonymousKey = "anonymous";
 
-    /// <summary>Depth from which on nobody sees nothing, unless it is set.</summary>
+    /// <summary>The default path depth from which anonymous callers are denied access.</summary>
     public const int UsualPublicAccessLevel = 1024;
 
-    /// <summary>
-    /// Of an instance that has not set any: holders of the instance's key and local users are believed by name.
-    /// </summary>
+    /// <summary>The default rules, which map holders of the instance's key and local users by name.</summary>
     public static readonly VidBook Usual = Parse(ImmutableSortedDictionary<string, string>.Empty);
 
     public ImmutableSortedDictionary<MapRule, MappedIds> Maps { get; init; } =
         ImmutableSortedDictionary<MapRule, MappedIds>.Empty;
 
-    /// <summary>Further ids that a user may take.</summary>
+    /// <summary>The additional ids that each user may assume.</summary>
     public ImmutableSortedDictionary<uint, ImmutableSortedSet<uint>> Uids { get; init; } =
         ImmutableSortedDictionary<uint, ImmutableSortedSet<uint>>.Empty;
 
@@ -68,7 +65,7 @@ public sealed record VidBook
 
     public ImmutableSortedSet<uint> Sudoers { get; init; } = [];
 
-    /// <summary>By the beginning of the caller's address; `default` for all others.</summary>
+    /// <summary>The geotags by prefix of the caller's address. <c>default</c> applies to all other addresses.</summary>
     public ImmutableSortedDictionary<string, string> Geotags { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
 
@@ -76,10 +73,10 @@ public sealed record VidBook
 
     public TokenSudo TokenSudo { get; init; }
 
-    /// <summary>Whether callers who map to nobody, and have no token, are refused.</summary>
+    /// <summary>Whether callers that map to nobody and have no token are rejected.</summary>
     internal bool RefusesAnonymous { get; init; }
 
-    /// <summary>Rows that make no sense are passed over: they were refused when they were set.</summary>
+    /// <summary>Parses the section. Skips invalid rows, since values are validated when they are set.</summary>
     public static VidBook Parse(IReadOnlyDictionary<string, string> section)
     {
         var book = new VidBook();
@@ -88,11 +85,11 @@ public sealed record VidBook
         return book;
     }
 
-    /// <summary>Whether callers who prove themselves in that way are mapped at all.</summary>
+    /// <summary>Checks whether callers of an authentication method are mapped at all.</summary>
     public bool IsEnabled(string protocol) =>
         IsByName(protocol) || (!IsEnabledByDefault(protocol) && Maps.Keys.Any(rule => rule.Protocol == protocol));
 
-    /// <summary>Whether they are the user who has their name, where no rule names another.</summary>
+    /// <summary>Checks whether a method's callers map to the user of the same name if no rule applies.</summary>
     public bool IsByName(string protocol) =>
         Maps.TryGetValue(new MapRule(protocol, MapRule.ByName), out var ids)
             ? ids.Uid is not NotEnabled
@@ -100,10 +97,10 @@ public sealed record VidBook
 
     private static bool IsEnabledByDefault(string protocol) => protocol is "sss" or "unix" or "password" or "s3";
 
-    /// <summary>The value of a row that switches a protocol off which is usually on.</summary>
+    /// <summary>The value that disables a protocol that is enabled by default.</summary>
     public const uint NotEnabled = uint.MaxValue;
 
-    /// <summary>The longest prefix of the address that has a tag; empty: none.</summary>
+    /// <summary>Returns the geotag of the longest matching prefix, else the default tag or empty.</summary>
     public string GeotagOf(string address)
     {
         var best = Geotags

@@ -8,47 +8,43 @@ namespace Eos.Identity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Proof
 {
-    /// <summary>Not at all: nobody.</summary>
+    /// <summary>Not authenticated. The caller is nobody.</summary>
     None = 0,
 
-    /// <summary>
-    /// The caller holds a key of the cluster and is believed what it claims, as with EOS's sss keytab.
-    /// </summary>
+    /// <summary>A cluster key. The caller's stated identity is trusted, as with EOS's sss keytab.</summary>
     ClusterKey = 1,
 
-    /// <summary>
-    /// A process on a node's machine: the kernel has told the node at a Unix socket which user runs it.
-    /// </summary>
+    /// <summary>The peer credentials of a local process on a Unix socket.</summary>
     UnixSocket = 2,
 
-    /// <summary>The holder of a certificate's key, by TLS.</summary>
+    /// <summary>A TLS client certificate.</summary>
     Certificate = 3,
 
-    /// <summary>The holder of a key that administrators have given to users of `root://`.</summary>
+    /// <summary>A shared key that administrators have given to users of <c>root://</c>.</summary>
     SharedKey = 4,
 
-    /// <summary>A principal of Kerberos.</summary>
+    /// <summary>A Kerberos principal.</summary>
     Kerberos = 5,
 
-    /// <summary>The holder of a certificate's key at `root://`, or of that of a proxy certificate.</summary>
+    /// <summary>A certificate or proxy certificate over <c>root://</c>.</summary>
     Proxy = 6,
 
-    /// <summary>The bearer of a token that a configured issuer has signed.</summary>
+    /// <summary>A token signed by a configured issuer.</summary>
     Issuer = 10,
 
-    /// <summary>A user with a password that the instance has made.</summary>
+    /// <summary>A password that the instance has generated.</summary>
     Password = 11,
 
-    /// <summary>The bearer of a macaroon that the instance has issued.</summary>
+    /// <summary>A macaroon that the instance has issued.</summary>
     Macaroon = 12,
 
-    /// <summary>The holder of a key of S3, by a signature.</summary>
+    /// <summary>A request signed with an S3 access key.</summary>
     AccessKey = 13,
 
-    /// <summary>A browser that has logged in to the console.</summary>
+    /// <summary>A browser session of the console.</summary>
     Console = 20,
 
-    /// <summary>The holder of the credential that `eos login` has stored.</summary>
+    /// <summary>The credential that <c>eos login</c> has stored.</summary>
     Login = 21,
 }
 
@@ -56,40 +52,41 @@ public enum Proof
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Proof Proof)
 {
-    /// <summary>Uid and gid of those who prove nothing.</summary>
+    /// <summary>The uid and gid of unauthenticated callers.</summary>
     public const uint NobodyId = 99;
 
-    /// <summary>The user ids that the caller may take, its present one among them.</summary>
+    /// <summary>The uids that the caller may assume, including the current one.</summary>
     public ImmutableArray<uint> Uids { get; init; } = [Caller.Uid];
 
-    /// <summary>Where the caller is; empty: not known.</summary>
+    /// <summary>The caller's geotag, or empty if it is unknown.</summary>
     public string Geotag { get; init; } = "";
 
-    /// <summary>What it showed beside its credential; null: nothing.</summary>
+    /// <summary>The token that the caller presented in addition to its credentials, or null.</summary>
     public EosToken? Token { get; init; }
 
-    /// <summary>What a macaroon or the token of an issuer leaves of the user's rights; null: all.</summary>
+    /// <summary>The restrictions from a macaroon or an issuer's token, or null if there are none.</summary>
     internal Scopes? Scopes { get; init; }
 
     /// <inheritdoc cref="Identity.Lineage"/>
     internal string Lineage { get; init; } = "";
 
-    /// <summary>A full login, which may create credentials: a leaked token, password or S3 key must not.</summary>
+    /// <summary>
+    /// Whether this is a full login, which may create credentials. A token, password or S3 key may not, in case it
+    /// leaks.
+    /// </summary>
     internal bool IsLoggedIn =>
         Uid != NobodyId && Caller.Token is null && Proof is not (Proof.Password or Proof.AccessKey);
 
-    /// <summary>Somebody else, who is not root, acts in this role.</summary>
+    /// <summary>Whether another user, who is not root, has assumed this identity as a role.</summary>
     internal bool IsRoleOfUser { get; init; }
 
-    /// <summary>
-    /// Who has authenticated, if he acts as this user by a role, a token or a grant. Null: this user has.
-    /// </summary>
+    /// <summary>The authenticated identity that acts as this user by a role, token or grant, or null.</summary>
     internal VirtualIdentity? Principal { get; init; }
 
-    /// <summary>The <see cref="Principal"/> has the permissions of a bucket's owner by a grant of S3.</summary>
+    /// <summary>Whether the <see cref="Principal"/> has a bucket owner's permissions by an S3 grant.</summary>
     internal bool IsByGrant { get; init; }
 
-    /// <summary>Whom workflow events and the recycle bin name.</summary>
+    /// <summary>The identity that is recorded in workflow events and in the recycle bin.</summary>
     internal VirtualIdentity Author => IsByGrant ? Principal! : this;
 
     public uint Uid => Caller.Uid;
@@ -97,7 +94,7 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     public string App => Caller.App;
     public bool IsRoot => Caller.IsRoot;
 
-    /// <summary>May act for others.</summary>
+    /// <summary>Whether the caller may act as other users.</summary>
     public bool IsSudoer => Caller.IsRoot || Caller.IsSudoer;
 
     /// <summary>EOS's name for the authentication method.</summary>
@@ -106,9 +103,7 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     /// <summary>The caller's group ids.</summary>
     public ImmutableArray<uint> Gids => [Caller.Gid, .. Caller.Gids.Where(g => g != Caller.Gid)];
 
-    /// <summary>
-    /// For steps on the versions of a file whose path has been checked. A token for it does not cover them.
-    /// </summary>
+    /// <summary>Lifts the path limits to access a checked file's versions, which its token does not cover.</summary>
     internal VirtualIdentity WithoutPathLimits() =>
         this with
         {

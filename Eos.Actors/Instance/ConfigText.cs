@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace Eos.Instance;
 
 /// <summary>
-/// A whole configuration as one text: what is kept of a saved one, and the lines that people read and write. Pure.
+/// Converts a whole configuration to text: JSON for saved copies, and lines for people to read and edit. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigText
@@ -18,17 +18,17 @@ public static class ConfigText
     public static string Write(ImmutableSortedDictionary<string, string> values) =>
         JsonSerializer.Serialize(new SortedDictionary<string, string>(values, StringComparer.Ordinal));
 
-    /// <summary>Reads what <see cref="Write(InstanceState)"/> writes.</summary>
+    /// <summary>Parses the output of <see cref="Write(InstanceState)"/>.</summary>
     public static ImmutableSortedDictionary<string, string> Read(string text) =>
         JsonSerializer
             .Deserialize<Dictionary<string, string>>(text)!
             .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    /// <summary>`section:key => value`.</summary>
+    /// <summary>Formats a line as <c>section:key =&gt; value</c>.</summary>
     public static string Line(string key, string value) => key + Arrow + value;
 
     /// <summary>
-    /// Reads such lines; empty ones and those that begin with # say nothing. Also which line is wrong; null: none.
+    /// Parses lines, skipping blank ones and # comments. Also returns the first invalid line, or null.
     /// </summary>
     public static (ImmutableSortedDictionary<string, string> Values, string? Wrong) ReadLines(IEnumerable<string> lines)
     {

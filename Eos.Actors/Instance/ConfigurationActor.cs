@@ -9,15 +9,14 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Instance;
 
 /// <summary>
-/// Keeps the configuration of an instance without a group: one actor of the cluster, entity `configuration` of the
-/// shard type `configuration`, stored by the journal that the application has chosen. Answers
-/// <see cref="ReadConfiguration"/> and <see cref="SetConfiguration"/> as the group does; a change is answered when it
-/// is stored.
+/// Stores the configuration of an instance that has no metadata store. It is the only entity of the shard type
+/// <c>configuration</c>, and uses the application's journal. It handles <see cref="ReadConfiguration"/> and
+/// <see cref="SetConfiguration"/> as the metadata store does, and acknowledges a change once it is persisted.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConfigurationActor : ReceivePersistentActor
 {
-    /// <summary>Shard type, entity and persistence id: never changes.</summary>
+    /// <summary>The shard type, entity id and persistence id. It must never change.</summary>
     public const string Name = "configuration";
 
     private const long SnapshotEvery = 100;
@@ -64,7 +63,7 @@ public sealed class ConfigurationActor : ReceivePersistentActor
 
     public static Props Props() => Akka.Actor.Props.Create(() => new ConfigurationActor());
 
-    /// <summary>All messages go to the one entity.</summary>
+    /// <summary>Routes all messages to the single entity.</summary>
     public sealed class Extractor : IMessageExtractor
     {
         public string EntityId(object message) => message is ReadConfiguration or SetConfiguration ? Name : null!;

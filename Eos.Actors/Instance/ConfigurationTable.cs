@@ -5,9 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Instance;
 
-/// <summary>
-/// Keys and texts under one version, as the group keeps them, for instances without a group. Immutable, pure.
-/// </summary>
+/// <summary>A versioned key-value table for instances without a metadata store. Immutable and pure.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConfigurationTable(ulong Version, ImmutableSortedDictionary<string, string> Rows)
 {
@@ -25,7 +23,7 @@ public sealed record ConfigurationTable(ulong Version, ImmutableSortedDictionary
                     .ToImmutableSortedDictionary(StringComparer.Ordinal)
             );
 
-    /// <summary>What is against a change; null: nothing.</summary>
+    /// <summary>Returns ESTALE if a change expects another version, or null if it can be applied.</summary>
     public Refused? Refusal(SetConfiguration entry) =>
         entry.IfVersion is { } expected && expected != Version
             ? new Refused(Errno.Stale, $"the configuration has version {Version}, not {expected}")

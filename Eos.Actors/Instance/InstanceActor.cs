@@ -9,8 +9,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Instance;
 
 /// <summary>
-/// Follows the configuration and changes it, one change at a time: reads the newest, asks the rule, writes if nobody
-/// was faster, else again. Path: `/user/instance`.
+/// Tracks the instance configuration and applies changes one at a time: it reads the latest version, evaluates the
+/// change, and writes conditionally, retrying on a conflict. Path: <c>/user/instance</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InstanceActor : ReceiveActor, IWithTimers
@@ -26,7 +26,7 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
     private bool _isLooking;
     private bool _isWoken;
 
-    /// <param name="mediator">Of publish/subscribe; nobody: there are no other nodes.</param>
+    /// <param name="mediator">The publish/subscribe mediator, or Nobody if there are no other nodes.</param>
     public InstanceActor(IInstanceBook book, InstanceSettings settings, IClock clock, IActorRef mediator)
     {
         _book = book;
@@ -105,13 +105,13 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         Ask(answer => new Looked(answer));
     }
 
-    /// <summary>The newest, or that it has not changed.</summary>
+    /// <summary>Reads the configuration, unless it still has the known version.</summary>
     private void Ask(Func<IAnswer, object> wrap) =>
         _book
             .ReadAsync(new ReadConfiguration(InstanceRows.Live, _state?.Version), _settings.ChangeTimeout)
             .PipeTo(Self, success: wrap);
 
-    /// <summary>An answer that was overtaken by a newer one says nothing any more.</summary>
+    /// <summary>Adopts a newly read configuration and notifies subscribers. Ignores stale responses.</summary>
     private void Learn(IAnswer answer)
     {
         if (
@@ -169,8 +169,8 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Written: read it once more, which finds the operation among the recent ones. Somebody was faster: the rule is
-    /// asked again.
+    /// Handles a write result by reading again. After a success, the read finds the operation among the recent ones;
+    /// after a conflict, the change is evaluated again.
     /// </summary>
     private void Hear(IAnswer answer)
     {

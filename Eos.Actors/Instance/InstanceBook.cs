@@ -5,21 +5,21 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Instance;
 
-/// <summary>Where the configuration lies: keys and texts under one version.</summary>
+/// <summary>Stores the configuration as key-value pairs with one common version.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IInstanceBook
 {
-    /// <summary>Answered <see cref="ConfigurationRead"/>; anything else: not now.</summary>
+    /// <summary>Returns <see cref="ConfigurationRead"/>. Any other response is a temporary failure.</summary>
     Task<IAnswer> ReadAsync(ReadConfiguration question, TimeSpan within);
 
     /// <summary>
-    /// Answered <see cref="ConfigurationSet"/>, or <see cref="Refused"/> (ESTALE: it has another version), or not
-    /// known.
+    /// Returns <see cref="ConfigurationSet"/>, <see cref="Refused"/> (ESTALE on a version mismatch), or an unknown
+    /// outcome.
     /// </summary>
     Task<IAnswer> WriteAsync(SetConfiguration entry, TimeSpan within);
 }
 
-/// <summary>In the group: survives what the group survives, the same on every node.</summary>
+/// <summary>Stores the configuration in the metadata store, which all nodes share.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupBook(KvClient client) : IInstanceBook
 {
@@ -29,9 +29,9 @@ public sealed class GroupBook(KvClient client) : IInstanceBook
 }
 
 /// <summary>
-/// In an instance without a group: with the one actor that keeps it (<see cref="ConfigurationActor"/>).
+/// Stores the configuration in a <see cref="ConfigurationActor"/>, for an instance without a metadata store.
 /// </summary>
-/// <param name="keeper">The shard region.</param>
+/// <param name="keeper">The actor's shard region.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KeptBook(IActorRef keeper) : IInstanceBook
 {

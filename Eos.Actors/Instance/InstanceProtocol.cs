@@ -13,36 +13,36 @@ namespace Eos.Instance;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceProtocol
 {
-    /// <summary>The actor on every node.</summary>
+    /// <summary>The name of the <c>InstanceActor</c> on each node.</summary>
     public const string Name = "instance";
 
-    /// <summary>Every node's actor subscribes to it.</summary>
+    /// <summary>The publish/subscribe topic that each node's <c>InstanceActor</c> subscribes to.</summary>
     public const string Topic = "eos-instance";
 
-    // signals: never leave the process
+    // Local messages, which never leave the process.
 
-    /// <summary>The sender wants every <see cref="Published"/> from now on.</summary>
+    /// <summary>Subscribes the sender to all future <see cref="Published"/> messages.</summary>
     public sealed record Subscribe;
 
-    /// <summary>The whole state. Immutable.</summary>
+    /// <summary>Carries the whole configuration to a subscriber.</summary>
     public sealed record Published(InstanceState State);
 
     public interface IRequest;
 
     /// <summary>
-    /// Make a change. <paramref name="Revise"/> is pure. Answered <see cref="Changed"/>, <see cref="NotChanged"/> or
-    /// <see cref="NotKnown"/>.
+    /// Requests a change. <paramref name="Revise"/> must be pure. The reply is <see cref="Changed"/>,
+    /// <see cref="NotChanged"/> or <see cref="NotKnown"/>.
     /// </summary>
     public sealed record Change(OpId Op, Func<InstanceState, Revision> Revise) : IRequest;
 
     /// <summary>
-    /// Rows beside the configuration, below <see cref="InstanceRows.Log"/>, <see cref="InstanceRows.Saved"/> or
-    /// <see cref="InstanceRows.Backup"/>. Answered <see cref="Rows"/> or <see cref="NotKnown"/>.
+    /// Reads auxiliary rows under <see cref="InstanceRows.Log"/>, <see cref="InstanceRows.Saved"/> or
+    /// <see cref="InstanceRows.Backup"/>. The reply is <see cref="Rows"/> or <see cref="NotKnown"/>.
     /// </summary>
     public sealed record ReadRows(string Prefix) : IRequest;
 
     /// <summary>
-    /// Sets rows beside the configuration, without an entry in the change log. Answered <see cref="RowWritten"/> or
+    /// Writes auxiliary rows without an entry in the change log. The reply is <see cref="RowWritten"/> or
     /// <see cref="NotKnown"/>.
     /// </summary>
     internal sealed record WriteRows(ImmutableSortedDictionary<string, string?> Rows) : IRequest
@@ -55,19 +55,19 @@ public static class InstanceProtocol
 
     internal sealed record RowWritten : IReply;
 
-    /// <summary>It is so, also where nothing had to be changed, and this node's readers have been told.</summary>
+    /// <summary>The change is in effect, or was not needed, and this node's subscribers were notified.</summary>
     public sealed record Changed(InstanceState State) : IReply;
 
-    /// <summary>The rule refused; nothing changed.</summary>
+    /// <summary>The change was rejected, and nothing was changed.</summary>
     public sealed record NotChanged(Refusal Refusal) : IReply;
 
-    /// <summary>The group did not answer in time: it may have happened, and may still happen.</summary>
+    /// <summary>The metadata store timed out. The change may have been applied, or may still be.</summary>
     public sealed record NotKnown(string Why) : IReply;
 
     public sealed record Rows(ImmutableSortedDictionary<string, string> Values) : IReply;
 
-    // between nodes
+    // Messages between nodes.
 
-    /// <summary>The configuration has this version now: look.</summary>
+    /// <summary>Notifies other nodes of a new configuration version, so that they read it.</summary>
     public sealed record Wake(ulong Version);
 }

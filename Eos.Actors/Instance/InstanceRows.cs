@@ -6,29 +6,28 @@ using Eos.Kernel;
 namespace Eos.Instance;
 
 /// <summary>
-/// How the configuration of the instance lies among the keys of the group: below `instance/` what every node follows,
-/// beside it the change log and the copies that were put by, which are read when somebody asks. All other keys of the
-/// group (capability keys, cluster, master) belong to others and are not shown. Pure.
+/// Defines the keys of the instance configuration in the metadata store. Every node tracks the keys under
+/// <c>instance/</c>; the change log and saved copies are read on demand. Other keys (capability keys, cluster, master)
+/// belong to other components and are not shown. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceRows
 {
-    /// <summary>What every node reads.</summary>
+    /// <summary>The prefix of the current configuration, which every node reads.</summary>
     public const string Live = "instance/";
 
-    /// <summary>The change log: `instance-log/` and the number of the change in 16 hexadecimal digits.</summary>
+    /// <summary>The prefix of the change log. The change number follows as 16 hexadecimal digits.</summary>
     public const string Log = "instance-log/";
 
     /// <summary>
-    /// The names and dates of configurations that were put by, and of those that others took the place of. Their texts
-    /// lie below <see cref="Text"/>.
+    /// The prefixes for the names and dates of saved configurations, and of backups of replaced ones. Their contents
+    /// are stored under <see cref="Text"/>.
     /// </summary>
     public const string Saved = "instance-saved/",
         Backup = "instance-backup/";
 
     /// <summary>
-    /// What the configurations say whose rows are below <see cref="Saved"/> and <see cref="Backup"/>: this and that
-    /// row.
+    /// The prefix of saved and backed-up contents. The <see cref="Saved"/> or <see cref="Backup"/> key follows it.
     /// </summary>
     public const string Text = "instance-text/";
 
@@ -37,15 +36,13 @@ public static class InstanceRows
         Operations = Live + "recent",
         Called = Live + "name";
 
-    /// <summary>Characters of a row of the change log, so that the whole log fits into one answer.</summary>
+    /// <summary>The max characters per change log row, so that the whole log fits in one response.</summary>
     private const int LongestNote = 2_000;
 
-    /// <summary>
-    /// Operations that are remembered: a client that repeats one must have asked among so many others.
-    /// </summary>
+    /// <summary>The number of recent operations that are kept to detect retries.</summary>
     private const int Remembered = 64;
 
-    /// <summary>What the rows below <see cref="Live"/> say.</summary>
+    /// <summary>Builds the state from the rows under <see cref="Live"/>.</summary>
     public static InstanceState Read(ulong version, ImmutableSortedDictionary<string, string> rows)
     {
         var state = InstanceState.Empty with { Version = version };
@@ -65,7 +62,7 @@ public static class InstanceRows
         return state;
     }
 
-    /// <summary>The keys and values of one section, among any rows of the group.</summary>
+    /// <summary>Extracts the keys and values of one section from rows of the metadata store.</summary>
     internal static IEnumerable<KeyValuePair<string, string>> ReadSection(
         ImmutableSortedDictionary<string, string> rows,
         string section
@@ -76,11 +73,11 @@ public static class InstanceRows
             .Select(row => KeyValuePair.Create(row.Key[prefix.Length..], row.Value));
     }
 
-    /// <summary>Section and key of a row of the group; both empty if it holds no value of the configuration.</summary>
+    /// <summary>Returns a row's section and key, or empty strings if it is not a configuration value.</summary>
     internal static (string Section, string Key) NameOf(string row) =>
         row.StartsWith(Value, StringComparison.Ordinal) ? Split(row[Value.Length..]) : ("", "");
 
-    /// <summary>Only what differs; null when nothing does.</summary>
+    /// <summary>Reduces a revision to what differs from the state. Returns null if nothing does.</summary>
     public static Revision? Effective(InstanceState state, Revision revision)
     {
         var values = revision
@@ -98,8 +95,8 @@ public static class InstanceRows
             };
     }
 
-    /// <summary>The rows that make a revision true, log it, and remember its operation.</summary>
-    /// <param name="keep">Changes that stay in the log.</param>
+    /// <summary>Returns the rows that apply a revision, log it, and record its operation id.</summary>
+    /// <param name="keep">The number of changes that the log retains.</param>
     public static ImmutableSortedDictionary<string, string?> Write(
         InstanceState state,
         Revision revision,
@@ -122,11 +119,11 @@ public static class InstanceRows
         return rows.ToImmutable();
     }
 
-    /// <summary>The moment as the change log and the names of backups have it.</summary>
+    /// <summary>Formats a time in UTC, for the change log and the names of backups.</summary>
     public static string Date(Instant now, string format) =>
         now.ToDateTimeOffset().UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
 
-    /// <summary>The part before the first colon, and the rest.</summary>
+    /// <summary>Splits a name at its first colon.</summary>
     public static (string Section, string Key) Split(string name)
     {
         var colon = name.IndexOf(':', StringComparison.Ordinal);

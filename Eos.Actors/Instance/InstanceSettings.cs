@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Instance;
 
 /// <summary>
-/// Settings of how a node follows the configuration of the instance: `eos.configuration` in eos.reference.conf.
+/// The settings for tracking the instance configuration: <c>eos.configuration</c> in eos.reference.conf.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceSettings
@@ -23,12 +23,12 @@ public sealed record InstanceSettings
     public static InstanceSettings From(Settings s) =>
         new(s.Duration("poll-interval"), s.Duration("change-timeout"), s.Int("log-size"));
 
-    /// <summary>Between two looks at the version.</summary>
+    /// <summary>The interval between polls of the configuration's version.</summary>
     public TimeSpan PollInterval { get; }
 
-    /// <summary>For so long a change is tried.</summary>
+    /// <summary>The timeout for storing a change.</summary>
     public TimeSpan ChangeTimeout { get; }
 
-    /// <summary>Changes that stay in the change log.</summary>
+    /// <summary>The number of changes that the change log retains.</summary>
     public int LogSize { get; }
 }

@@ -19,7 +19,7 @@ public sealed record InstanceState(
     ImmutableArray<string> Recent
 )
 {
-    /// <summary>Begins the sections of users and credentials, which no `config` command shows or replaces.</summary>
+    /// <summary>The prefix of user and credential sections, which <c>config</c> never shows or replaces.</summary>
     internal const string AccountPrefix = "account-";
 
     private static readonly ImmutableSortedDictionary<string, string> NoKeys = ImmutableSortedDictionary.Create<
@@ -34,23 +34,23 @@ public sealed record InstanceState(
         []
     );
 
-    /// <summary>What the configuration is called: as it was saved or loaded last.</summary>
+    /// <summary>The name under which the configuration was last saved or loaded.</summary>
     public string Name { get; init; } = "default";
 
-    /// <summary>One value; null if it is not set.</summary>
+    /// <summary>Gets a value, or null if it is not set.</summary>
     public string? this[string section, string key] => Section(section).GetValueOrDefault(key);
 
-    /// <summary>All keys of a section and their values; empty if there are none.</summary>
+    /// <summary>Returns the keys and values of a section, which are empty if it does not exist.</summary>
     public ImmutableSortedDictionary<string, string> Section(string section) =>
         Sections.GetValueOrDefault(section, NoKeys);
 
-    /// <summary>Everything but the accounts as `section:key`, sorted.</summary>
+    /// <summary>All values except those of accounts, keyed by <c>section:key</c> and sorted.</summary>
     public IEnumerable<KeyValuePair<string, string>> All =>
         Sections
             .Where(s => !IsOfAccounts(s.Key))
             .SelectMany(s => s.Value.Select(v => KeyValuePair.Create($"{s.Key}:{v.Key}", v.Value)));
 
-    /// <summary>One value set, or taken away (null). Cost: logarithmic.</summary>
+    /// <summary>Returns a state with one value set, or removed if null. Takes logarithmic time.</summary>
     public InstanceState With(string section, string key, string? value)
     {
         var keys = value is null ? Section(section).Remove(key) : Section(section).SetItem(key, value);

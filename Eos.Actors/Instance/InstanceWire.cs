@@ -3,7 +3,7 @@ using Eos.Wire;
 
 namespace Eos.Instance;
 
-/// <summary>The bytes of what nodes tell each other about the configuration.</summary>
+/// <summary>Encodes the configuration messages that nodes exchange.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceWire
 {

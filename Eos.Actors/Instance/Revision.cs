@@ -23,13 +23,13 @@ public sealed record Revision(
         string?
     >(StringComparer.Ordinal);
 
-    /// <summary>All is as it should be.</summary>
+    /// <summary>The revision that changes nothing.</summary>
     public static readonly Revision None = new(Nothing, Nothing, null);
 
-    /// <summary>What the change log says; empty: one line for each value.</summary>
+    /// <summary>The text for the change log. If empty, one line per value is logged.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>What the configuration is called from now on; null: as before.</summary>
+    /// <summary>The new name of the configuration, or null to keep the current name.</summary>
     public string? Name { get; init; }
 
     public static Revision Refuse(Errno why, string text) => None with { Refusal = new Refusal(why, text) };
@@ -38,13 +38,13 @@ public sealed record Revision(
 
     public static Revision Remove(string section, string key) => None.And(section, key, null);
 
-    /// <summary>This and one value more.</summary>
+    /// <summary>Returns this revision with one more value.</summary>
     public Revision And(string section, string key, string? value) =>
         this with
         {
             Values = Values.SetItem($"{section}:{key}", value),
         };
 
-    /// <summary>This and one row more.</summary>
+    /// <summary>Returns this revision with one more row.</summary>
     public Revision AndRow(string row, string? value) => this with { Rows = Rows.SetItem(row, value) };
 }

@@ -1,35 +1,35 @@
 namespace Eos.Journal;
 
 /// <summary>
-/// The numbers of a client's session that are not answered yet, in order. The machine keeps as many outcomes for it and
-/// no more, so a number is given only while the oldest unanswered one is less than <see cref="Size"/> away.
+/// A sliding window of a session's unanswered calls. The state machine retains only <see cref="Size"/> results per
+/// session, so a new sequence number must be less than that far ahead of the oldest unanswered one.
 /// </summary>
 internal sealed class CallWindow
 {
-    /// <summary>As many outcomes as the machine keeps for a client.</summary>
+    /// <summary>The number of results that the state machine retains per client.</summary>
     public const int Size = 1024;
 
     private readonly KvCall?[] _calls = new KvCall?[Size];
     private ulong _next = 1;
 
-    /// <summary>All numbers below are answered.</summary>
+    /// <summary>The sequence number below which all calls are answered.</summary>
     public ulong Floor { get; private set; } = 1;
 
     public bool HasRoom => _next - Floor < Size;
 
     public bool IsEmpty => _next == Floor;
 
-    /// <summary>Gives the call the next number.</summary>
+    /// <summary>Adds a call and assigns it the next sequence number.</summary>
     public void Add(KvCall call)
     {
         call.Number = _next++;
         _calls[call.Number % Size] = call;
     }
 
-    /// <summary>The unanswered call of that number; null when it has been answered.</summary>
+    /// <summary>Returns the call with this sequence number, or null if it has been answered.</summary>
     public KvCall? Find(ulong number) => number >= Floor && number < _next ? _calls[number % Size] : null;
 
-    /// <summary>Forgets a call: it is answered, or given up.</summary>
+    /// <summary>Removes a call that was answered or has timed out.</summary>
     public void Remove(ulong number)
     {
         if (Find(number) is null)
@@ -39,7 +39,7 @@ internal sealed class CallWindow
             Floor++;
     }
 
-    /// <summary>Those that are not answered, in order.</summary>
+    /// <summary>Returns the unanswered calls in order.</summary>
     public IEnumerable<KvCall> Open()
     {
         for (var number = Floor; number < _next; number++)

@@ -4,8 +4,8 @@ using System.IO.Compression;
 namespace Eos.Journal;
 
 /// <summary>
-/// Pages and snapshots as the group stores them since format 4: a mark, their length, and the bytes by Brotli. The
-/// writer compresses, because members must have equal rows whatever their versions of Brotli are.
+/// Compresses pages and snapshots since format 4, as a marker, the length and the Brotli data. The writer compresses,
+/// because all Raft members must store identical rows whatever their Brotli version.
 /// </summary>
 internal static class Compression
 {
@@ -13,10 +13,10 @@ internal static class Compression
     private const int Window = 18;
     private const int Head = 8;
 
-    /// <summary>No protobuf begins with 0.</summary>
+    /// <summary>The marker of compressed data. A protobuf message never starts with a zero byte.</summary>
     private static ReadOnlySpan<byte> Mark => "\0Br1"u8;
 
-    /// <summary>The bytes themselves if they get no shorter.</summary>
+    /// <summary>Compresses the bytes, or returns them unchanged if that saves no space.</summary>
     public static ReadOnlyMemory<byte> Compress(ReadOnlyMemory<byte> bytes)
     {
         var stored = new byte[Head + BrotliEncoder.GetMaxCompressedLength(bytes.Length)];
@@ -29,8 +29,8 @@ internal static class Compression
         return stored.AsMemory(0, Head + length);
     }
 
-    /// <summary>What was stored without the mark is given as it is.</summary>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <summary>Decompresses stored bytes. Data without the marker is returned unchanged.</summary>
+    /// <exception cref="InvalidDataException">The data is corrupt.</exception>
     public static ReadOnlyMemory<byte> Expand(ReadOnlyMemory<byte> stored)
     {
         if (stored.Length < Head || !stored.Span.StartsWith(Mark))

@@ -4,11 +4,11 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Reads keys of the configuration page by page, because those of many disks don't fit into one message. All pages must
-/// have the same version; else it begins again. A member of an earlier version answers with everything at once.
+/// Reads the configuration in pages, because with many disks it does not fit in one message. Restarts if the version
+/// changes between pages. A member of an earlier release returns all keys at once.
 /// </summary>
-/// <param name="ask">Asks the group for one page.</param>
-/// <param name="answered">Called once, with all keys or with why there are none.</param>
+/// <param name="ask">Requests one page from the metadata store.</param>
+/// <param name="answered">Called once, with all keys or with an error.</param>
 internal sealed class ConfigurationReading(
     ReadConfiguration question,
     Action<ReadConfiguration, Action<IAnswer>> ask,

@@ -6,11 +6,11 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Journal;
 
-/// <summary>Between events and their bytes, by the serializers of the actor system.</summary>
+/// <summary>Converts events to and from bytes with the actor system's serializers.</summary>
 internal sealed class EventBytes(ExtendedActorSystem system, long maxBytes, IClock clock)
 {
-    /// <summary>An atomic write in bytes; what no serializer takes, or what is too large, comes as rejected.</summary>
-    /// <param name="prepare">The way through the event adapters.</param>
+    /// <summary>Serializes an atomic write. The result is a rejection if that fails or is too large.</summary>
+    /// <param name="prepare">Applies the event adapters.</param>
     public WriteBytes Serialize(AtomicWrite write, Func<AtomicWrite, AtomicWrite> prepare)
     {
         try

@@ -7,12 +7,12 @@ using Akka.Persistence.Sql.Journal;
 namespace Eos.Journal;
 
 /// <summary>The journal of Akka.Persistence.Sql, for configurations that name this class.</summary>
-/// <param name="config">`file`: the path.</param>
+/// <param name="config">The plugin configuration, in which <c>file</c> is the database path.</param>
 [Obsolete("Use the journal of Akka.Persistence.Sql, which opens the same file.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileJournal(Config config) : SqlWriteJournal(OwnJournal.ForLibrary(config, createsTables: true))
 {
-    /// <summary>Its name as a plugin.</summary>
+    /// <summary>The plugin id.</summary>
     public const string Id = OwnJournal.JournalId;
 
     public override Task<long> ReadHighestSequenceNrAsync(

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Journal;
 
 /// <summary>
-/// How a node's requests to the group fare. Belongs to the one actor that sends them; read from any thread, where a
-/// figure may be a moment late. Times are those of that actor's clock.
+/// Collects statistics on a node's requests to the metadata store. Only the sending actor writes them, using its own
+/// clock. Any thread can read them, but may see slightly stale values.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupFigures
@@ -20,8 +20,8 @@ public sealed class GroupFigures
     private long _longest;
 
     /// <summary>
-    /// What was read at one moment; times from sending to the answer. Peaks: the longest within the last one, two and
-    /// five minutes.
+    /// A snapshot of the statistics. Times are round-trip times, and the peaks are the maxima over the last one, two
+    /// and five minutes.
     /// </summary>
     public readonly record struct Reading(
         long Pending,
@@ -77,7 +77,7 @@ public sealed class GroupFigures
             );
     }
 
-    /// <summary>The minute that is running counts as a whole one.</summary>
+    /// <summary>Returns the max round-trip time in the current minute and the given minutes before it.</summary>
     private TimeSpan Peak(TimeSpan now, int minutes)
     {
         var first = (long)now.TotalMinutes - minutes;

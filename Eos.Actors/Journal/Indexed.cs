@@ -5,8 +5,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// An event with the rows of indexes that it changes. The journal of the group stores the event alone and changes the
-/// rows together with its storing, so that indexes can't drift from events; other journals do not know it.
+/// An event with the index rows that it changes. The metadata store's journal stores the event and updates the rows
+/// atomically, so that indexes cannot drift. Other journals do not support this type.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Indexed(object Event, ImmutableArray<IndexOp> Rows);

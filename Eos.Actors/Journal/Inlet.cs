@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Eos.Journal;
 
-/// <summary>Takes items for an actor from any thread; the actor gets one notice for many.</summary>
+/// <summary>Queues items for an actor from any thread, and sends it one notification per batch.</summary>
 internal sealed class Inlet<T>(IActorRef actor, object notice)
 {
     private readonly ConcurrentQueue<T> _queue = new();
@@ -16,7 +16,7 @@ internal sealed class Inlet<T>(IActorRef actor, object notice)
             actor.Tell(notice, ActorRefs.NoSender);
     }
 
-    /// <summary>What is there, in order; for the actor when it has the notice.</summary>
+    /// <summary>Dequeues all items in order. The actor calls this when it receives the notification.</summary>
     public IEnumerable<T> Take()
     {
         Volatile.Write(ref _isNoticed, 0);

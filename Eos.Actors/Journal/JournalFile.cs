@@ -4,8 +4,8 @@ using Microsoft.Data.Sqlite;
 namespace Eos.Journal;
 
 /// <summary>
-/// Makes a node's own file ready for Akka.Persistence.Sql. The library would restart without a pause on a disk that
-/// refuses its tables. Here only the request fails, and the next one tries again.
+/// Prepares a node's local database for Akka.Persistence.Sql. The library would restart in a tight loop if it could not
+/// create its tables. With this class, only the request fails, and the next one retries.
 /// </summary>
 internal sealed class JournalFile(string path) : IDisposable
 {
@@ -28,18 +28,18 @@ internal sealed class JournalFile(string path) : IDisposable
             """,
     ];
 
-    /// <summary>Stays empty, but the library deletes from it.</summary>
+    /// <summary>The tags table, which stays empty but must exist because the library deletes from it.</summary>
     private const string Tags = """
         CREATE TABLE IF NOT EXISTS tags (
           ordering_id INTEGER NOT NULL, tag NVarChar(64) NOT NULL, sequence_nr INTEGER NOT NULL,
           persistence_id NVarChar(255) NOT NULL, PRIMARY KEY (ordering_id, tag))
         """;
 
-    /// <summary>Keeps the write-ahead files while the library has no connection: a full disk can't make them.</summary>
+    /// <summary>A connection that keeps the WAL files open, since a full disk could not recreate them.</summary>
     private SqliteFile? _file;
     private bool _isReady;
 
-    /// <exception cref="SqliteFailure">The file can't be used now.</exception>
+    /// <exception cref="SqliteFailure">The file is currently unusable.</exception>
     public void Prepare()
     {
         if (_isReady)
@@ -56,7 +56,7 @@ internal sealed class JournalFile(string path) : IDisposable
         _file?.Dispose();
     }
 
-    /// <summary>A file of an earlier release can be read also when its disk has no room for a change.</summary>
+    /// <summary>Runs a change, or returns false if the disk is full, so an older file stays readable.</summary>
     private static bool RunIfRoom(SqliteFile file, string change)
     {
         try
@@ -75,7 +75,7 @@ internal sealed class JournalFile(string path) : IDisposable
         var file = SqliteFile.Open(path, create: true, Timeout);
         try
         {
-            RunIfRoom(file, "PRAGMA journal_mode = WAL"); // one sync a commit, instead of several
+            RunIfRoom(file, "PRAGMA journal_mode = WAL"); // One sync per commit instead of several.
             foreach (var table in Tables)
                 file.Run(table);
             StableStorage.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);

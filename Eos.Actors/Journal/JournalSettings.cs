@@ -4,13 +4,12 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Journal;
 
-/// <summary>Settings of a node's client of the group: `eos.journal.client`.</summary>
-/// <param name="BatchBytes">What goes over the wire in one message, unless one request alone is larger.</param>
-/// <param name="Patience">What was sent to another node and not answered in this time is sent again, then after
-///     twice that, and so on.</param>
-/// <param name="MostPatience">The longest such time.</param>
-/// <param name="Pause">Before a request is sent again that nobody could take.</param>
-/// <param name="Tick">How precisely all these are kept.</param>
+/// <summary>The settings of a node's metadata store client: <c>eos.journal.client</c>.</summary>
+/// <param name="BatchBytes">The max size of a message, unless a single request is larger.</param>
+/// <param name="Patience">The initial timeout for a request to another node. It doubles with each retry.</param>
+/// <param name="MostPatience">The max value of that timeout.</param>
+/// <param name="Pause">The delay before retrying a request that no member could accept.</param>
+/// <param name="Tick">The timer resolution for these times.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KvClientSettings(
     long BatchBytes,
@@ -42,7 +41,7 @@ public sealed record KvClientSettings(
         return settings;
     }
 
-    /// <summary>How long the answer to that sending is waited for.</summary>
+    /// <summary>Returns the timeout for the given attempt, counted from 1.</summary>
     public TimeSpan PatienceAt(int sending)
     {
         var time = Patience * Math.Pow(2, Math.Min(sending - 1, 16));
@@ -50,11 +49,10 @@ public sealed record KvClientSettings(
     }
 }
 
-/// <summary>Settings of a node's session: `eos.journal.session`.</summary>
+/// <summary>The settings of a node's session: <c>eos.journal.session</c>.</summary>
 /// <param name="Duration">How long the session lasts without a renewal.</param>
-/// <param name="Renewal">Between two renewals.</param>
-/// <param name="ClockDrift">How much faster a leader's clock may run than this node's, as a fraction; of
-///     `eos.raft`.</param>
+/// <param name="Renewal">The interval between renewals.</param>
+/// <param name="ClockDrift">The max fraction by which a leader's clock runs faster, from <c>eos.raft</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionSettings(TimeSpan Duration, TimeSpan Renewal, double ClockDrift)
 {
@@ -72,17 +70,17 @@ public sealed record SessionSettings(TimeSpan Duration, TimeSpan Renewal, double
         return settings;
     }
 
-    /// <summary>For so long after a request was sent its holder may act on what it was granted.</summary>
+    /// <summary>How long a lease can be relied on after its request was sent, allowing for clock drift.</summary>
     public TimeSpan Believed => Duration / (1 + 2 * ClockDrift);
 }
 
-/// <summary>Settings of the plugins of Akka.Persistence: `eos.journal`.</summary>
-/// <param name="EntryBytes">Events of one actor that become one entry of the log, unless they belong together.</param>
-/// <param name="MostBytes">An atomic write that is larger is rejected.</param>
-/// <param name="PageBytes">Events read at a time in a recovery.</param>
-/// <param name="ChunkBytes">A snapshot is cut into pieces of this size.</param>
-/// <param name="ChunksInFlight">Pieces of one snapshot that are under way at a time.</param>
-/// <param name="Patience">A recovery, a deletion or a snapshot that is not done by then fails.</param>
+/// <summary>The settings of the Akka.Persistence plugins: <c>eos.journal</c>.</summary>
+/// <param name="EntryBytes">The max size of an actor's events per log entry, except in an atomic write.</param>
+/// <param name="MostBytes">The max size of an atomic write. Larger writes are rejected.</param>
+/// <param name="PageBytes">The size of the events that a recovery reads at a time.</param>
+/// <param name="ChunkBytes">The size of the chunks into which a snapshot is split.</param>
+/// <param name="ChunksInFlight">The max number of chunks of one snapshot in flight.</param>
+/// <param name="Patience">The timeout for a recovery, a deletion or a snapshot.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JournalSettings(
     int EntryBytes,

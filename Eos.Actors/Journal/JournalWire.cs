@@ -4,9 +4,7 @@ using static Eos.Journal.KvDoorProtocol;
 
 namespace Eos.Journal;
 
-/// <summary>
-/// The bytes of what clients of the group and endpoints say to each other, and of an event as it is stored.
-/// </summary>
+/// <summary>Encodes stored events, and the messages between metadata store clients and endpoints.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalWire
 {
@@ -33,7 +31,7 @@ public static class JournalWire
         r => new Fate(r.UInt(1), (FateKind)r.UInt32(2), r.Bytes(3), r.Text(4), r.Text(5))
     );
 
-    /// <summary>An event, with what is needed to read it again.</summary>
+    /// <summary>The codec for an event and the metadata that is needed to deserialize it.</summary>
     internal static readonly Shape<StoredEvent> Stored = new(
         "stored-event",
         (v, w) =>
@@ -48,7 +46,7 @@ public static class JournalWire
         r => new StoredEvent(r.Bytes(1), checked((int)r.Int(2)), r.Text(3), r.Text(4), r.Text(5), r.Int(6))
     );
 
-    /// <summary>A snapshot; cut into pieces it is stored.</summary>
+    /// <summary>The codec for a snapshot, whose bytes are then stored in chunks.</summary>
     internal static readonly Shape<StoredSnapshot> Snapshot = new(
         "stored-snapshot",
         (v, w) =>
@@ -80,8 +78,8 @@ public static class JournalWire
                 },
                 r => new Answers(r.Parts(1, FateCodec), r.Parts(2, FateCodec))
             ),
-            // these lie in the rows of the group or in a snapshot store and are no messages: they stand here so that
-            // the contract keeps them
+            // These are stored in the metadata store or a snapshot store and are never sent. They are listed so that
+            // the wire contract covers them.
             Manifest.Create("journal.e.stored", Stored.Write, Stored.Read),
             Manifest.Create("journal.stored-snapshot", Snapshot.Write, Snapshot.Read),
             Manifest.Create<StoredPage>(
@@ -92,10 +90,10 @@ public static class JournalWire
         ];
 }
 
-/// <summary>An event as the group keeps it.</summary>
-/// <param name="SerializerManifest">What its serializer needs to know the type.</param>
-/// <param name="Manifest">What its event adapter wrote; mostly empty.</param>
-/// <param name="Timestamp">UTC ticks of the write, by the writer's clock.</param>
+/// <summary>An event as the metadata store holds it.</summary>
+/// <param name="SerializerManifest">The serializer's type hint.</param>
+/// <param name="Manifest">The event adapter's manifest, which is usually empty.</param>
+/// <param name="Timestamp">The time of the write in UTC ticks, by the writer's clock.</param>
 internal sealed record StoredEvent(
     ReadOnlyMemory<byte> Payload,
     int SerializerId,
@@ -105,5 +103,5 @@ internal sealed record StoredEvent(
     long Timestamp
 );
 
-/// <summary>A snapshot as the group keeps it.</summary>
+/// <summary>A snapshot as the metadata store holds it.</summary>
 internal sealed record StoredSnapshot(ReadOnlyMemory<byte> Payload, int SerializerId, string SerializerManifest);

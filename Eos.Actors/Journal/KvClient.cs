@@ -8,9 +8,9 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// The way to the replicated group from anywhere on a node, whether or not a member runs there. Each entry happens at
-/// most once, however often it had to be sent; between two requests that are under way at the same time there is no
-/// order. One that can't be answered is repeated until its time is up, or for ever.
+/// A node's client of the metadata store, whether or not the node runs a member. Each entry is applied at most once,
+/// however often it is sent. Concurrent requests are not ordered. A request is retried until its timeout, if it has
+/// one.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvClient
@@ -20,7 +20,7 @@ public sealed class KvClient
     private readonly IActorRef _actor;
     private readonly Lock _lock = new();
 
-    /// <summary>An actor that stops knows nothing of calls in its mailbox. Null: it has stopped.</summary>
+    /// <summary>The unanswered calls, as a stopping actor loses its mailbox. Null once it has stopped.</summary>
     private HashSet<KvCall>? _unanswered = [];
 
     public KvClient(IActorRef actor)
@@ -30,14 +30,14 @@ public sealed class KvClient
     }
 
     /// <summary>
-    /// The outcome is not known, and will not be: the caller's time is up, or the system ends. It may have happened,
-    /// and may still happen.
+    /// The outcome is unknown, because the request timed out or the system is stopping. The entry may have been
+    /// applied, or may still be.
     /// </summary>
     public sealed record Unknown(string Why) : IAnswer;
 
-    /// <summary>Has an entry done; the answer may be <see cref="Refused"/> or <see cref="Unknown"/>.</summary>
-    /// <param name="within">After this time the answer is Unknown; null: never.</param>
-    /// <param name="answered">Called once, on any thread: it hands on and returns.</param>
+    /// <summary>Submits an entry. The response may be <see cref="Refused"/> or <see cref="Unknown"/>.</summary>
+    /// <param name="within">The timeout after which the response is Unknown, or null for none.</param>
+    /// <param name="answered">Called once, on any thread. It must not block.</param>
     public void Do(IEntry entry, TimeSpan? within, Action<IAnswer> answered)
     {
         if (KvLimits.Refusal(entry) is { } refused)
@@ -46,8 +46,8 @@ public sealed class KvClient
             Post(new KvCall(entry, null, within, answered) { Client = this });
     }
 
-    /// <summary>Asks a question; the answer shows everything that was answered before it was asked.</summary>
-    /// <param name="within">Of the configuration, each page may take this time.</param>
+    /// <summary>Runs a query. The response reflects every request that completed before this call.</summary>
+    /// <param name="within">The timeout. When the configuration is read, it applies to each page.</param>
     public void Look(IQuestion question, TimeSpan? within, Action<IAnswer> answered)
     {
         if (question is ReadConfiguration { MaxBytes: 0 } all)
@@ -102,8 +102,7 @@ public sealed class KvClient
 }
 
 /// <summary>
-/// One request on its way. The callback may be called from any thread, and is once; everything else belongs to the
-/// client's actor.
+/// A request in flight. The callback runs once, on any thread. All other state belongs to the client's actor.
 /// </summary>
 internal sealed class KvCall(IEntry? entry, IQuestion? question, TimeSpan? within, Action<IAnswer> answered)
     : INoSerializationVerificationNeeded
@@ -115,28 +114,28 @@ internal sealed class KvCall(IEntry? entry, IQuestion? question, TimeSpan? withi
     public TimeSpan? Within => within;
     public bool IsAnswered => Volatile.Read(ref _isAnswered) != 0;
 
-    /// <summary>Who keeps it until it is answered.</summary>
+    /// <summary>The client that tracks this call until it is answered.</summary>
     public KvClient? Client { get; init; }
 
-    /// <summary>In the session for an entry, else among the questions.</summary>
+    /// <summary>The sequence number: within the session for an entry, otherwise among the queries.</summary>
     public ulong Number { get; set; }
 
-    /// <summary>As it goes into the log, or over the wire; made when it is first sent.</summary>
+    /// <summary>The encoded request, which is created when it is first sent.</summary>
     public ReadOnlyMemory<byte> Bytes { get; set; }
 
-    /// <summary>The moment after which nobody waits for it any more.</summary>
+    /// <summary>The time at which the call times out.</summary>
     public TimeSpan Deadline { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>When it was asked for; null: it has ended, and its time is counted.</summary>
+    /// <summary>The start time, or null once the call has ended and its duration is recorded.</summary>
     public TimeSpan? Begun { get; set; }
 
-    /// <summary>When to send it (again), unless it is answered before.</summary>
+    /// <summary>The time at which to send or resend the call, unless it is answered first.</summary>
     public TimeSpan Due { get; set; }
 
-    /// <summary>Who has it and has not answered yet; null: nobody.</summary>
+    /// <summary>The member whose response is outstanding, or null if there is none.</summary>
     public MemberId? Asked { get; set; }
 
-    /// <summary>How often it was sent.</summary>
+    /// <summary>The number of times the call was sent.</summary>
     public int Sendings { get; set; }
 
     public void Answer(IAnswer answer)

@@ -3,12 +3,12 @@ using Eos.Raft;
 
 namespace Eos.Journal;
 
-/// <summary>Which member is asked.</summary>
+/// <summary>Tracks the member to which requests are sent.</summary>
 internal sealed partial class KvClientActor
 {
     /// <summary>
-    /// What was sent away to whoever led before, or was guessed to, may be lost with it, so it is sent again: twice
-    /// does no harm.
+    /// Handles a leader change. Resends the requests that went to the previous or presumed leader, since they may be
+    /// lost and duplicates are harmless.
     /// </summary>
     private void Follow(RaftNodeProtocol.LeadershipChanged change)
     {
@@ -22,12 +22,12 @@ internal sealed partial class KvClientActor
     {
         foreach (var call in calls)
             call.Due = TimeSpan.Zero;
-        _endpoints.Clear(); // a node that leads again may have been restarted
+        _endpoints.Clear(); // A re-elected leader may have been restarted.
         _isDue = true;
         FlushSoon();
     }
 
-    /// <summary>The member beside it has ended, and answers nothing more.</summary>
+    /// <summary>Resends all requests after the local member has terminated.</summary>
     private void Lose()
     {
         _own = null;

@@ -9,10 +9,9 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Sends what a node asks of the group: to the member beside it when that one leads, else through the endpoint of the
-/// node
-/// that does. Requests that came in together go out together, many batches may be under way, and a request that was
-/// refused, lost or whose outcome is unknown is sent again: an entry under the same number.
+/// Sends a node's requests to the metadata store: to the local member if it is the leader, otherwise to the leader's
+/// endpoint. Requests are batched and pipelined. A request that is rejected, lost or has an unknown outcome is resent,
+/// and an entry keeps its sequence number.
 /// </summary>
 internal sealed partial class KvClientActor : UntypedActor, IWithTimers
 {
@@ -23,9 +22,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private readonly Dictionary<ulong, KvCall> _questions = [];
     private readonly Queue<KvCall> _waiting = new();
 
-    /// <summary>
-    /// Endpoints that have answered. A selection, which finds whoever is there now, costs several times as much.
-    /// </summary>
+    /// <summary>The refs of endpoints that have replied. An actor selection costs several times as much.</summary>
     private readonly Dictionary<MemberId, IActorRef> _endpoints = [];
     private readonly Action<MemberId?>? _leads;
     private readonly GroupFigures _figures;
@@ -39,7 +36,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private bool _isFlushing;
     private bool _isDue;
 
-    /// <param name="leads">Told who leads whenever that seems to be another.</param>
+    /// <param name="leads">Called whenever the presumed leader changes.</param>
     public KvClientActor(
         KvClientSettings settings,
         IClock clock,
@@ -58,13 +55,14 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             Know(group);
     }
 
-    /// <summary>The members of the group: this node's own, if it runs one, and all.</summary>
+    /// <summary>Sets the members of the Raft group, including the local member if there is one.</summary>
     public sealed record Serve(MemberId? Own, IActorRef? Member, ImmutableArray<MemberId> Members);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <param name="served">What it was told last of the group, for one that takes the place of another; null:
-    ///     nothing yet.</param>
+    /// <param name="served">
+    /// Returns the last known members, for use after a restart, or null if there are none yet.
+    /// </param>
     public static Props Props(
         KvClientSettings settings,
         IClock clock,
@@ -114,7 +112,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         _leads?.Invoke(_told);
     }
 
-    /// <summary>Nobody can find out any more what becomes of those under way.</summary>
+    /// <summary>Completes all outstanding calls as Unknown, since their outcome can no longer be found.</summary>
     protected override void PostStop()
     {
         foreach (var call in Open().Concat(_waiting))
@@ -149,7 +147,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         FlushSoon();
     }
 
-    /// <summary>What has come in until the marker comes round goes out together.</summary>
+    /// <summary>Schedules a flush. Calls that arrive before the flush message are sent as one batch.</summary>
     private void FlushSoon()
     {
         if (_isFlushing)
@@ -193,7 +191,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
 
     private IEnumerable<KvCall> Open() => _entries.Open().Concat(_questions.Values);
 
-    /// <summary>The member beside it answers each, always: nothing has to be repeated in case it is lost.</summary>
+    /// <summary>Sends calls to the local member. It always replies, so the calls need no retry timer.</summary>
     private void SendWithin(IActorRef member, MemberId target, List<KvCall> due)
     {
         foreach (var call in due)
@@ -214,7 +212,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             member.Tell(new RaftNodeProtocol.Ask(questions));
     }
 
-    /// <summary>On a thread of the member's: the caller has its answer at once.</summary>
+    /// <summary>Completes a call directly on the member's thread, so that the caller does not wait.</summary>
     private void AnswerCall(KvCall call, MemberId by, KvFate fate)
     {
         if (fate.Kind == KvFateKind.Done)
@@ -292,7 +290,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         _route = _route.Answered(by);
     }
 
-    /// <summary>Not answered: sent again, at once if it is known where to.</summary>
+    /// <summary>Schedules a retry, which is immediate if the next member to try is known.</summary>
     private void Again(KvCall call, MemberId by, bool isRefused, MemberId? leader)
     {
         var atOnce = false;
@@ -307,7 +305,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         FlushSoon();
     }
 
-    /// <summary>Once, however often its answer comes.</summary>
+    /// <summary>Records a call's duration once, even if duplicate responses arrive.</summary>
     private void Count(KvCall call)
     {
         if (call.Begun is not { } begun)
@@ -327,8 +325,8 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     }
 
     /// <summary>
-    /// Gives up whose time is up, and sends again what is due: what was sent away and not answered in time makes its
-    /// member suspect.
+    /// Times out expired calls and resends those that are due. A remote member that has not responded in time is
+    /// suspected to have failed.
     /// </summary>
     private void Look()
     {
@@ -373,7 +371,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    /// <summary>Fates have come in.</summary>
+    /// <summary>Notifies the actor that request outcomes are queued.</summary>
     private sealed class Told
     {
         public static readonly Told Instance = new();

@@ -4,38 +4,38 @@ using System.ComponentModel;
 namespace Eos.Journal;
 
 /// <summary>
-/// Between a node's client of the group and the endpoint beside a member on another node, `/user/kv-door`. The client
-/// sends
-/// requests together and the endpoint answers them together, though not the same ones. Anything may be lost: the client
-/// repeats what was not answered, an entry under the same number of its session.
+/// Defines the messages between a metadata store client and a remote member's endpoint, <c>/user/kv-door</c>. Requests
+/// and responses are batched independently. Any message may be lost: the client resends unanswered requests, and an
+/// entry keeps its sequence number.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvDoorProtocol
 {
-    /// <summary>Requests, in order.</summary>
+    /// <summary>A batch of requests, in order.</summary>
     public sealed record Requests(ImmutableArray<Item> Entries, ImmutableArray<Item> Questions);
 
-    /// <summary>Sent to the sender of the requests.</summary>
+    /// <summary>A batch of responses, sent to the sender of the requests.</summary>
     public sealed record Answers(ImmutableArray<Fate> Entries, ImmutableArray<Fate> Questions);
 
-    /// <param name="Number">The client's; comes back with the answer.</param>
-    /// <param name="Bytes">The entry or the question as the state machine reads it.</param>
+    /// <param name="Number">The client's sequence number, which the response echoes.</param>
+    /// <param name="Bytes">The entry or query, encoded for the state machine.</param>
     public sealed record Item(ulong Number, ReadOnlyMemory<byte> Bytes);
 
-    /// <param name="Answer">With <see cref="FateKind.Done"/>: the bytes of the answer.</param>
-    /// <param name="Leader">With <see cref="FateKind.Refused"/>: the member that may take it; empty when that is
-    ///     not known.</param>
+    /// <param name="Answer">The encoded response, for <see cref="FateKind.Done"/>.</param>
+    /// <param name="Leader">
+    /// For <see cref="FateKind.Refused"/>, the member to try next, or empty if it is unknown.
+    /// </param>
     public sealed record Fate(ulong Number, FateKind Kind, ReadOnlyMemory<byte> Answer, string Leader, string Why);
 
-    /// <summary>What became of a request.</summary>
+    /// <summary>Specifies the outcome of a request.</summary>
     public enum FateKind
     {
         Done = 0,
 
-        /// <summary>This member can't take it; nothing happened.</summary>
+        /// <summary>The member cannot accept the request. Nothing was changed.</summary>
         Refused = 1,
 
-        /// <summary>It may happen, or not.</summary>
+        /// <summary>The request may or may not be applied.</summary>
         Unknown = 2,
     }
 }

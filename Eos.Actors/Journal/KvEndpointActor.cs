@@ -8,8 +8,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Beside a member of the group: takes requests of other nodes' clients to it, and takes its answers back. Answers that
-/// come in together go out together.
+/// Forwards requests from other nodes' clients to the local Raft member, and returns its responses in batches.
 /// </summary>
 internal sealed class KvEndpointActor : UntypedActor
 {
@@ -29,7 +28,7 @@ internal sealed class KvEndpointActor : UntypedActor
     public static Props Props(IActorRef member, KvClientSettings settings) =>
         Akka.Actor.Props.Create(() => new KvEndpointActor(member, settings.BatchBytes));
 
-    /// <summary>Where the endpoint of a member is.</summary>
+    /// <summary>Returns the actor path of a member's endpoint.</summary>
     public static string PathAt(ActorSystem system, MemberId member) =>
         $"{((ExtendedActorSystem)system).Provider.DefaultAddress.Protocol}://{system.Name}@{member.Value}/user/{Name}";
 
@@ -108,7 +107,7 @@ internal sealed class KvEndpointActor : UntypedActor
             _ => new Fate(number, FateKind.Unknown, default, "", fate.Why ?? ""),
         };
 
-    /// <summary>An entry as it came over the wire.</summary>
+    /// <summary>An entry in the encoded form in which it was received.</summary>
     private sealed class Submission(ReadOnlyMemory<byte> entry, Action<KvFate> told) : ISubmission
     {
         public ReadOnlyMemory<byte> Entry => entry;
@@ -120,7 +119,7 @@ internal sealed class KvEndpointActor : UntypedActor
         public void Unknown(string why) => told(new KvFate(KvFateKind.Unknown, null, null, why));
     }
 
-    /// <summary>Fates have come in.</summary>
+    /// <summary>Notifies the actor that request outcomes are queued.</summary>
     private sealed class Told
     {
         public static readonly Told Instance = new();

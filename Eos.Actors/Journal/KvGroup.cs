@@ -10,8 +10,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Journal;
 
 /// <summary>
-/// What a node has of the replicated group: the way to it, and the session that it holds there. Journal, snapshots and
-/// leases find both here.
+/// Provides a node's metadata store client and its session there to the journal, the snapshot store and leases.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvGroup : IExtension
@@ -51,30 +50,30 @@ public sealed class KvGroup : IExtension
     public KvClient Client { get; }
 
     /// <summary>
-    /// The member that answered this node last, or was named to it, "host:port"; empty: not known now. For people: it
-    /// may have changed.
+    /// The "host:port" of the presumed leader, or empty if it is unknown. It may be out of date, so it is for display
+    /// only.
     /// </summary>
     public string Leader => _leader;
 
-    /// <summary>How this node's requests to the group fare.</summary>
+    /// <summary>The statistics of this node's requests to the metadata store.</summary>
     public GroupFigures.Reading Figures => _figures.Read(_clock.Now - Instant.Epoch);
 
-    /// <summary>This node's session; begun with the first question for it.</summary>
+    /// <summary>This node's session, which starts on first access.</summary>
     public NodeSession Session => _session.Value;
 
-    /// <summary>Whether anybody has asked for the <see cref="Session"/>.</summary>
+    /// <summary>Whether <see cref="Session"/> has been accessed.</summary>
     internal bool HasSession => _session.IsValueCreated;
 
-    /// <summary>The format in which this node stores; 0 on a node without a roster.</summary>
+    /// <summary>Returns the storage format that this node writes, or 0 on a node without a roster.</summary>
     internal Func<int> Format { get; set; } = () => 0;
 
-    /// <summary>A page or a snapshot as the format of the instance stores it.</summary>
+    /// <summary>Compresses a page or snapshot if the instance's format supports compression.</summary>
     internal ReadOnlyMemory<byte> Compact(ReadOnlyMemory<byte> bytes) =>
         Format() >= Levels.CompactMetadata ? Compression.Compress(bytes) : bytes;
 
-    /// <summary>Says where the group is. Until then requests wait.</summary>
-    /// <param name="own">The member on this node, and its actor; null for none.</param>
-    /// <param name="members">All that may be members.</param>
+    /// <summary>Sets the members of the Raft group. Requests wait until this method is called.</summary>
+    /// <param name="own">The member on this node and its actor, or null if there is none.</param>
+    /// <param name="members">All possible members.</param>
     public void Serve((MemberId Id, IActorRef Actor)? own, IEnumerable<MemberId> members)
     {
         if (own is { } member)
@@ -84,17 +83,16 @@ public sealed class KvGroup : IExtension
     }
 
     /// <summary>
-    /// Says by which lease some persistence ids are fenced; the rule gives null for all others. What no rule knows is
-    /// fenced by the node's session.
+    /// Adds a rule that returns the lease that fences a persistence id, or null if it does not apply. Ids that match no
+    /// rule are fenced by the node's session.
     /// </summary>
     public void FenceBy(Func<string, string?> leaseOf) =>
         ImmutableInterlocked.Update(ref _fences, (all, rule) => all.Add(rule), leaseOf);
 
-    /// <summary>By what this node may write that id now.</summary>
-    /// <param name="timeout">How long to wait for the node's session to begin.</param>
-    /// <exception cref="StaleWriterException">This node has not got, or has lost, the lease that fences the
-    ///     id.</exception>
-    /// <exception cref="TimeoutException">The session has not begun in that time.</exception>
+    /// <summary>Returns the fence under which this node may currently write a persistence id.</summary>
+    /// <param name="timeout">How long to wait for the node's session to start.</param>
+    /// <exception cref="StaleWriterException">This node does not hold the lease that fences the id.</exception>
+    /// <exception cref="TimeoutException">The session did not start in time.</exception>
     internal async ValueTask<Fence> FenceOfAsync(string persistenceId, TimeSpan timeout)
     {
         var session = await Session.Begun.WaitAsync(timeout).ConfigureAwait(false);
@@ -123,7 +121,7 @@ public sealed class KvGroup : IExtension
     }
 }
 
-/// <summary>Makes the <see cref="KvGroup"/> of a system.</summary>
+/// <summary>Creates the <see cref="KvGroup"/> of an actor system.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvGroupProvider : ExtensionIdProvider<KvGroup>
 {

@@ -4,16 +4,16 @@ using Eos.Raft;
 namespace Eos.Journal;
 
 /// <summary>
-/// Whom to ask: the leader where one is known, else this node's own member, which is the first to hear of one, else the
-/// members in turn. Pure.
+/// Chooses the member to send requests to: the known leader, else the local member, which learns of a new leader first,
+/// else each member in turn. Pure.
 /// </summary>
-/// <param name="Members">All that may be members, this node's own first.</param>
-/// <param name="Own">This node's own member, if it has one.</param>
-/// <param name="Leader">Where the leader was last said to be.</param>
-/// <param name="Turn">Which member is next while no leader is known.</param>
-/// <param name="Hints">How often in a row somebody was named as leader who was not.</param>
-/// <param name="Sure">The leader by this node's own member, which hears from it.</param>
-/// <param name="Waits">How often in a row the own member knew no leader, or one that did not answer.</param>
+/// <param name="Members">All possible members, the local one first.</param>
+/// <param name="Own">The local member, if there is one.</param>
+/// <param name="Leader">The last reported leader.</param>
+/// <param name="Turn">The index of the member to try while no leader is known.</param>
+/// <param name="Hints">The number of consecutive wrong leader hints.</param>
+/// <param name="Sure">The leader according to the local member, which is in contact with it.</param>
+/// <param name="Waits">How many times in a row the local member had no leader or an unresponsive one.</param>
 internal sealed record LeaderRoute(
     ImmutableArray<MemberId> Members,
     MemberId? Own,
@@ -27,19 +27,18 @@ internal sealed record LeaderRoute(
     private const int MaxHints = 3;
 
     /// <summary>
-    /// An election takes no longer: then the own member is cut off, or none of the group any more, and others may know
-    /// better.
+    /// The max waits for an election. After that, the local member is presumed partitioned or removed, and other
+    /// members are tried.
     /// </summary>
     private const int MaxWaits = 60;
 
     public static readonly LeaderRoute None = new([], null, null, 0, 0, null, 0);
 
-    /// <summary>Null when there is nobody to ask.</summary>
+    /// <summary>The member to send requests to, or null if there are no members.</summary>
     public MemberId? Target => Leader ?? (Members.IsEmpty ? null : Members[Turn % Members.Length]);
 
     /// <summary>
-    /// The member asked is not the leader. With a name the next try may be made at once, unless names have been wrong
-    /// too often.
+    /// Handles a rejection by a member. With a leader hint, the retry is immediate, unless too many hints were wrong.
     /// </summary>
     public (LeaderRoute Next, bool AtOnce) Refused(MemberId by, MemberId? hint)
     {
@@ -48,13 +47,13 @@ internal sealed record LeaderRoute(
         if (hint is { } leader && leader != by && Hints < MaxHints)
             return (this with { Leader = leader, Hints = Hints + 1 }, true);
         if (by == Sure)
-            return (this, false); // it leads, and has too much to do
+            return (this, false); // The member is the leader, but is overloaded.
         return (by == Own && Waits < MaxWaits ? this with { Waits = Waits + 1 } : After(by), false);
     }
 
     /// <summary>
-    /// The member asked has not answered. One that the own member hears is asked again, for some time: if it is lost,
-    /// the own member soon says so, and others could only name it.
+    /// Handles a timeout. A leader that the local member is in contact with is retried for a while: the local member
+    /// soon detects its loss, and other members would only redirect to it.
     /// </summary>
     public LeaderRoute Silent(MemberId by)
     {
@@ -64,8 +63,8 @@ internal sealed record LeaderRoute(
     }
 
     /// <summary>
-    /// This node's own member says who leads. When it knows nobody it is asked until it does: whoever led is perhaps
-    /// lost.
+    /// Adopts the leader that the local member reports. If there is none, the old leader may be lost, so requests go to
+    /// the local member until it has a new one.
     /// </summary>
     public LeaderRoute Said(MemberId? leader) =>
         leader is null
@@ -85,11 +84,11 @@ internal sealed record LeaderRoute(
                 Waits = 0,
             };
 
-    /// <summary>The member asked is the leader indeed.</summary>
+    /// <summary>Records that a member has answered a request, which confirms it as the leader.</summary>
     public LeaderRoute Answered(MemberId by) =>
         Leader == by && Hints == 0 && Waits == 0 ? this : this with { Leader = by, Hints = 0, Waits = 0 };
 
-    /// <summary>The next member, and not the one just asked.</summary>
+    /// <summary>Advances to the next member, skipping the one that was just tried.</summary>
     private LeaderRoute After(MemberId asked)
     {
         var next = this with { Leader = null, Turn = Turn + 1, Hints = 0, Sure = null, Waits = 0 };

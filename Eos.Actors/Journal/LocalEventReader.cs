@@ -4,7 +4,7 @@ using Akka.Persistence;
 
 namespace Eos.Journal;
 
-/// <summary>Events in the node's own journal, read as a recovery reads them.</summary>
+/// <summary>Reads events from the node's local journal by replaying them, as a recovery does.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LocalEventReader(ActorSystem system, IActorRef journal) : IEventReader
 {

@@ -7,21 +7,20 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// This node's session is over for good: what it held is others' now. Published on the event stream, once; the node has
-/// to leave the cluster and to begin again.
+/// Published once on the event stream when this node's session is permanently lost. Other nodes may now hold its
+/// leases, so the node must leave the cluster and restart.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSessionLost(string Holder, string Why);
 
 /// <summary>
-/// The lease that says that this run of the node lives, and the leases that last as long as it does. Any thread may
-/// ask, at any time and without waiting. Once lost it does not come back: who comes back is another incarnation, with a
-/// session of its own.
+/// The liveness lease of this incarnation of the node, and the leases that are bound to it. Thread-safe and
+/// non-blocking. A lost session is never regained: a restarted node is a new incarnation with its own session.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeSession
 {
-    /// <summary>Names of the sessions' leases begin so; the holder follows.</summary>
+    /// <summary>The prefix of a session's lease name, which is followed by the holder.</summary>
     public const string Prefix = "node-session/";
 
     private readonly IClock _clock;
@@ -30,8 +29,8 @@ public sealed class NodeSession
     private readonly ConcurrentDictionary<string, ulong> _bound = new(StringComparer.Ordinal);
     private long _heldUntil = long.MinValue;
 
-    /// <param name="place">Where the node is reached, "host:port".</param>
-    /// <param name="uid">Tells this run of the node from all others at that place.</param>
+    /// <param name="place">The node's address, as "host:port".</param>
+    /// <param name="uid">The id that distinguishes this incarnation from others at the same address.</param>
     internal NodeSession(string place, int uid, IClock clock)
     {
         _clock = clock;
@@ -39,32 +38,30 @@ public sealed class NodeSession
         LeaseName = Prefix + Holder;
     }
 
-    /// <summary>This run of this node: "host:port#uid".</summary>
+    /// <summary>The id of this incarnation of the node, as "host:port#uid".</summary>
     public string Holder { get; }
 
     public string LeaseName { get; }
 
     /// <summary>
-    /// Whether the session still holds for certain. Asked after a value was read and before it is handed out: true
-    /// means that the value was current. False is no loss yet: perhaps a renewal is only late.
+    /// Whether the session is certainly still valid. Check it after reading a value and before returning it: true means
+    /// that the value was current. False may only mean that a renewal is late.
     /// </summary>
     public bool Holds => _clock.Now.Nanoseconds < Volatile.Read(ref _heldUntil);
 
-    /// <summary>By what this node may write; ends never before the session has begun, and stays the same.</summary>
+    /// <summary>The fence for this node's writes. It completes when the session starts and never changes.</summary>
     public Task<Fence> Begun => _begun.Task;
 
-    /// <summary>Cancelled when the session is lost.</summary>
+    /// <summary>A token that is cancelled when the session is lost.</summary>
     public CancellationToken Over => _over.Token;
 
-    /// <summary>
-    /// The fence of a lease that is bound to the session; null while this node has none of that name.
-    /// </summary>
+    /// <summary>Returns the fence of a lease bound to the session, or null if this node does not hold it.</summary>
     public Fence? FenceOf(string lease) =>
         !_over.IsCancellationRequested && _bound.TryGetValue(lease, out var token) ? new Fence(lease, token) : null;
 
     internal void Begin(ulong token) => _begun.TrySetResult(new Fence(LeaseName, token));
 
-    /// <summary>Believed until then; a renewal that was answered late takes nothing back.</summary>
+    /// <summary>Extends the session's validity. A late renewal response never shortens it.</summary>
     internal void Hold(Instant until)
     {
         if (!_over.IsCancellationRequested)

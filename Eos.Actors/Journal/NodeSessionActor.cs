@@ -6,9 +6,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Takes the node's session and renews it. What is granted counts from the moment at which the request was sent, by a
-/// clock that no suspend stops, less what a leader's clock may be faster; so others never think it over before this
-/// node does.
+/// Acquires and renews the node's session. A grant is timed from when its request was sent, on a clock that runs during
+/// suspend, minus the allowed clock drift, so the session never expires elsewhere before it does on this node.
 /// </summary>
 internal sealed class NodeSessionActor : UntypedActor, IWithTimers
 {
@@ -72,8 +71,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         switch (m.Answer)
         {
             case LeaseGranted when _token == 0 && _clock.Now - m.SentAt >= _settings.Believed:
-                // It may be over before it has begun, where the member that granted it had much to apply first. Nothing
-                // rests on it yet.
+                // The lease may have expired already if the leader had a backlog to apply. Nothing depends on it yet.
                 Acquire();
                 break;
             case LeaseGranted granted:
@@ -92,7 +90,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
                 Lose($"{held.Holder} has it");
                 break;
             case KvClient.Unknown:
-                // no leader for a while: the session may outlast that, and the next renewal tells
+                // There is no leader at the moment. The session may outlast that, as the next renewal will show.
                 break;
             default:
                 throw new InvalidOperationException($"a lease was answered by {m.Answer.GetType().Name}");

@@ -6,24 +6,24 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Journal;
 
-/// <summary>Names and settings of the plugins that store what is a node's own.</summary>
+/// <summary>Ids and configuration of the persistence plugins that store a node's local state.</summary>
 internal static class OwnJournal
 {
     public const string JournalId = "eos.persistence.journal.file";
     public const string SnapshotsId = "eos.persistence.snapshot-store.file";
 
-    /// <summary>Both plugins, without their file.</summary>
+    /// <summary>The configuration of both plugins, without the <c>file</c> setting.</summary>
     public static Config Plugins { get; } = Settings.Embedded("journal.conf");
 
-    /// <summary>Both plugins, on that file.</summary>
+    /// <summary>Returns the configuration of both plugins for the given database file.</summary>
     public static Config At(string file) =>
         ConfigurationFactory
             .ParseString($"{JournalId}.file = {Quote(file)}\n{SnapshotsId}.file = {Quote(file)}")
             .WithFallback(Plugins);
 
     /// <summary>
-    /// Has the library build its queries now, on its own thread. That takes half a second, which the first filesystem
-    /// would wait for.
+    /// Makes Akka.Persistence.Sql compile its queries in the background. Otherwise the first filesystem would wait half
+    /// a second for that.
     /// </summary>
     public static void WarmUp(ActorSystem system)
     {
@@ -34,8 +34,8 @@ internal static class OwnJournal
         persistence.JournalFor(JournalId).Tell(new ReplayMessages(1, 1, 1, unused, ActorRefs.Nobody), ActorRefs.Nobody);
     }
 
-    /// <summary>Turns a plugin's `file` into what Akka.Persistence.Sql reads.</summary>
-    /// <param name="createsTables">The library does, when it starts.</param>
+    /// <summary>Converts a plugin's <c>file</c> setting to the settings of Akka.Persistence.Sql.</summary>
+    /// <param name="createsTables">Whether the library creates its tables at startup.</param>
     public static Config ForLibrary(Config plugin, bool createsTables) =>
         ConfigurationFactory
             .ParseString(

@@ -5,14 +5,11 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Journal;
 
-/// <summary>
-/// Ids of the plugins of Akka.Persistence that keep what Eos's persistent actors store: `eos.persistence`.
-/// </summary>
-/// <param name="Journal">For actors that may run on any node: directories, numbers, the configuration without a
-/// group.</param>
-/// <param name="Snapshots">For the same.</param>
-/// <param name="FilesystemJournal">For filesystems, which never leave their node.</param>
-/// <param name="FilesystemSnapshots">For the same.</param>
+/// <summary>The ids of the Akka.Persistence plugins that Eos uses, as configured in <c>eos.persistence</c>.</summary>
+/// <param name="Journal">For actors on any node: directories, id allocation, configuration without Raft.</param>
+/// <param name="Snapshots">The snapshot store that goes with <c>Journal</c>.</param>
+/// <param name="FilesystemJournal">For filesystem actors, which never leave their node.</param>
+/// <param name="FilesystemSnapshots">The snapshot store of filesystem actors.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PersistencePlugins(
     string Journal,
@@ -21,10 +18,10 @@ public sealed record PersistencePlugins(
     string FilesystemSnapshots
 ) : IExtension
 {
-    /// <summary>Those of an actor system, read once.</summary>
+    /// <summary>Returns the plugin ids of an actor system. They are read only once.</summary>
     public static PersistencePlugins Find(ActorSystem system) => new Provider().Apply(system);
 
-    /// <param name="all">Names the engine's default plugins, which count where a setting is empty.</param>
+    /// <param name="all">The full configuration, whose default Akka plugins apply if a setting is empty.</param>
     public static PersistencePlugins From(Settings s, Config all) =>
         new(
             Or(s.Text("journal-plugin"), all, "akka.persistence.journal.plugin"),

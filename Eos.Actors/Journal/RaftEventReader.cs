@@ -5,7 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Journal;
 
-/// <summary>Events in the replicated group: shows everything that was stored before it was asked.</summary>
+/// <summary>Reads events from the metadata store. A read returns all events stored before it began.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftEventReader(ExtendedActorSystem system, KvGroup group, JournalSettings settings) : IEventReader
 {

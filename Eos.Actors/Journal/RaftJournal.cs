@@ -12,27 +12,27 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Journal;
 
 /// <summary>
-/// The journal `eos.persistence.journal.raft`. What is asked of one persistence id happens in order, one thing at a
-/// time; ids don't wait for each other, and what waits goes to the group together. A recovery begins by claiming the
-/// id: from then on nobody else's writes are taken. A write whose outcome is unknown is repeated until it is known; it
-/// fails only when this node has no right to the id any more.
+/// The journal plugin <c>eos.persistence.journal.raft</c>. Requests for one persistence id run in order, one at a time.
+/// Different ids run concurrently, and their pending requests are batched. Recovery first claims the id, which fences
+/// off all other writers. A write with an unknown outcome is retried until the outcome is known; it fails only if this
+/// node no longer owns the id.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftJournal : WriteJournalBase
 {
-    /// <summary>Its name as a plugin.</summary>
+    /// <summary>The plugin id.</summary>
     public const string Id = "eos.persistence.journal.raft";
 
     private readonly KvGroup _group;
     private readonly JournalSettings _settings;
     private readonly EventBytes _bytes;
 
-    /// <summary>Gets replays and deletions that are done; null unless `publish-plugin-commands` is on.</summary>
+    /// <summary>Receives completed replays and deletions; null unless <c>publish-plugin-commands</c> is on.</summary>
     private readonly EventStream? _published;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
 
-    /// <summary>Actors that may still have answers to get, and the lanes of their writes.</summary>
+    /// <summary>The lane of each persistent actor that may still have replies pending.</summary>
     private readonly Dictionary<IActorRef, Lane> _writers = [];
 
     public RaftJournal(Config config)
@@ -79,7 +79,7 @@ public sealed class RaftJournal : WriteJournalBase
         }
         else if (_writers.TryGetValue(writer, out var busy))
         {
-            // Deferred calls name no id. They must not overtake the answers for the events before them.
+            // Deferred calls have no persistence id. Their replies must not overtake those of earlier events.
             busy.Waiting.Enqueue(AnswerAsync);
         }
         else
@@ -172,7 +172,8 @@ public sealed class RaftJournal : WriteJournalBase
             [.. some.SelectMany(w => w.Events)],
             [.. some.SelectMany(w => w.Index)]
         );
-        var answered = new TaskCompletionSource<IAnswer>(); // what follows only sends messages: it needs no thread
+        // The continuation only sends messages, so it may run inline.
+        var answered = new TaskCompletionSource<IAnswer>();
         _group.Client.Do(entry, within: null, answered.SetResult);
         var answer = await answered.Task.ConfigureAwait(false);
         if (answer is not Done)
@@ -273,7 +274,7 @@ public sealed class RaftJournal : WriteJournalBase
             target.Tell(new ReplayedMessage(adapted), ActorRefs.NoSender);
     }
 
-    /// <summary>What is to be done for one id, in order; exists while there is something.</summary>
+    /// <summary>The ordered work queue of one persistence id. It exists only while work is pending.</summary>
     private sealed class Lane(string id)
     {
         public string Id => id;

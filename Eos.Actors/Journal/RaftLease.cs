@@ -6,15 +6,15 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// A lease of the engine's, for shards and singletons: a row in the group that lasts as long as the node's session. It
-/// costs no renewal of its own; the node's renewal keeps all of them. One request of a lease is under way at a time,
-/// until it is answered: whoever asks has given up long before in the worst case, and what is granted then is given
-/// back before anything else, because no other node would ever get it.
+/// An Akka lease for shards and singletons, stored as a row in the metadata store. It lasts as long as the node's
+/// session and needs no renewal of its own. Requests for one lease run one at a time, each until its response arrives.
+/// If a grant arrives after the caller has timed out, the lease is released before the next request, because no other
+/// node could ever acquire it otherwise.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLease : Lease
 {
-    /// <summary>Its name as a plugin, for `use-lease`.</summary>
+    /// <summary>The plugin id, for <c>use-lease</c>.</summary>
     public const string Id = "eos.coordination.lease.raft";
 
     private readonly KvGroup _group;
@@ -27,7 +27,7 @@ public sealed class RaftLease : Lease
 
     public override Task<bool> Acquire() => Acquire(_ => { });
 
-    /// <summary>False while another node has it; fails when that can't be found out in time.</summary>
+    /// <summary>Acquires the lease. Returns false if another node holds it, and throws on a timeout.</summary>
     public override async Task<bool> Acquire(Action<Exception?> leaseLostCallback)
     {
         var attempt = new Attempt();
@@ -45,9 +45,9 @@ public sealed class RaftLease : Lease
     }
 
     /// <summary>
-    /// Answers at once and gives the lease back behind the caller: a shard that stops blocks its thread until the
-    /// answer, and a node has many shards. What asks for it again comes after that: it must not find it held under a
-    /// token that is about to go.
+    /// Returns at once and releases the lease in the background, because each of a node's many shards blocks a thread
+    /// on this call when it stops. A later acquire waits for the release, so that it does not find the lease held under
+    /// a token that is about to be released.
     /// </summary>
     public override Task<bool> Release()
     {
@@ -123,7 +123,7 @@ public sealed class RaftLease : Lease
         }
     }
 
-    /// <summary>Ends once: by a grant, or by whoever waited for it and does not any more.</summary>
+    /// <summary>An attempt to acquire the lease. It is either granted or abandoned by the caller, never both.</summary>
     private sealed class Attempt
     {
         private int _end;

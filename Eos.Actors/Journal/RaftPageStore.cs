@@ -5,13 +5,13 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Pages in the replicated group, behind the fence of the journal of their id; some at a time, so that a large snapshot
-/// does not fill the log's way before all else.
+/// Stores pages in the metadata store, under the fence of their persistence id's journal. Writes go in small batches,
+/// so that a large snapshot does not hold up the Raft log.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPageStore
 {
-    /// <summary>Pages asked for at once; the group answers as many as fit into a message.</summary>
+    /// <summary>The number of pages per read request. The response has as many as fit in one message.</summary>
     private const int Some = 64;
 
     private const int KeysPerEntry = 10_000;
@@ -63,7 +63,7 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
         return found;
     }
 
-    /// <summary>Runs of pages that together are about as large as a piece of a snapshot.</summary>
+    /// <summary>Splits the pages into batches of about the size of a snapshot chunk.</summary>
     private IEnumerable<ImmutableArray<PageRow>> Batches(ImmutableArray<PageRow> pages)
     {
         var first = 0;

@@ -7,8 +7,8 @@ using Akka.Persistence.Sql.Journal;
 namespace Eos.Journal;
 
 /// <summary>
-/// The journal of Akka.Persistence.Sql on a node's own file. Writes that wait together share a transaction and its
-/// sync. The library's own batches stay empty with SQLite, whose driver never yields.
+/// The Akka.Persistence.Sql journal on a node's local SQLite file. Pending writes share one transaction and sync. The
+/// library's own batching has no effect, because the SQLite driver never yields.
 /// </summary>
 internal sealed class SqliteJournal(Config config)
     : SqlWriteJournal(OwnJournal.ForLibrary(config, createsTables: false))
@@ -17,10 +17,10 @@ internal sealed class SqliteJournal(Config config)
     private readonly IActorRef _self = Context.Self;
     private List<Write> _waiting = [];
 
-    /// <summary>Ends when all writes so far are answered. It never fails.</summary>
+    /// <summary>Completes when all writes so far have been answered. It never faults.</summary>
     private Task _written = Task.CompletedTask;
 
-    /// <summary>Searches from the start: the library answers 0 if no event follows the given number.</summary>
+    /// <summary>Searches from the start, because the library returns 0 if no event follows the number.</summary>
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId,
         long fromSequenceNr,
@@ -78,7 +78,7 @@ internal sealed class SqliteJournal(Config config)
         await StoreAsync(batch).ConfigureAwait(false);
     }
 
-    /// <summary>A write that fails takes no other with it.</summary>
+    /// <summary>Stores a batch. If that fails, retries each write alone, so that one cannot fail the others.</summary>
     private async Task StoreAsync(List<Write> batch)
     {
         try
@@ -105,7 +105,7 @@ internal sealed class SqliteJournal(Config config)
         }
     }
 
-    /// <summary>Calls the library, which needs the actor's context and a file that is ready.</summary>
+    /// <summary>Calls the library in the actor's context, after preparing the database file.</summary>
     private Task<T> CallAsync<T>(Func<T> call) =>
         InTurnAsync(() =>
         {
@@ -113,7 +113,7 @@ internal sealed class SqliteJournal(Config config)
             return call();
         });
 
-    /// <summary>Runs in the actor, behind what its mailbox has.</summary>
+    /// <summary>Runs the work in the actor, after the messages that are already in its mailbox.</summary>
     private Task<T> InTurnAsync<T>(Func<T> work)
     {
         var task = new Task<T>(work);
@@ -121,7 +121,7 @@ internal sealed class SqliteJournal(Config config)
         return task;
     }
 
-    /// <param name="Done">Gets a rejection or null for each of the events.</param>
+    /// <param name="Done">Completes with a rejection or null for each atomic write.</param>
     private sealed record Write(
         ImmutableArray<AtomicWrite> Events,
         TaskCompletionSource<IImmutableList<Exception>> Done

@@ -4,13 +4,13 @@ using Akka.Persistence.Sql.Snapshot;
 
 namespace Eos.Journal;
 
-/// <summary>The snapshot store of Akka.Persistence.Sql, beside the events of <see cref="SqliteJournal"/>.</summary>
+/// <summary>The Akka.Persistence.Sql snapshot store, in the same file as <see cref="SqliteJournal"/>.</summary>
 internal sealed class SqliteSnapshotStore(Config config)
     : SqlSnapshotStore(OwnJournal.ForLibrary(config, createsTables: false))
 {
     private readonly JournalFile _file = new(config.GetString("file"));
 
-    /// <summary>The library ignores the lower bounds.</summary>
+    /// <summary>Applies the lower bounds of the criteria, which the library ignores.</summary>
     protected override async Task<SelectedSnapshot?> LoadAsync(
         string persistenceId,
         SnapshotSelectionCriteria criteria,

@@ -3,12 +3,12 @@ using System.ComponentModel;
 namespace Eos.Journal;
 
 /// <summary>
-/// The journal belongs to another writer by now, or ends elsewhere than this one believes: whoever wrote this must not
-/// go on.
+/// The exception thrown when another writer owns the journal, or the journal does not end at the expected sequence
+/// number. The writer must stop.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StaleWriterException(string why) : Exception(why);
 
-/// <summary>It is not known whether it was stored, and nobody will find out.</summary>
+/// <summary>The exception thrown when it cannot be determined whether a write was stored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UnknownOutcomeException(string why) : Exception(why);

@@ -3,8 +3,8 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Journal;
 
-/// <summary>An atomic write in bytes, or why it can't be stored.</summary>
-/// <param name="First">Number of its first event.</param>
+/// <summary>A serialized atomic write, or the reason for its rejection.</summary>
+/// <param name="First">The sequence number of its first event.</param>
 internal sealed record WriteBytes(
     long First,
     ImmutableArray<ReadOnlyMemory<byte>> Events,
@@ -15,13 +15,12 @@ internal sealed record WriteBytes(
     public long Size { get; } = Events.Sum(e => (long)e.Length) + Index.Sum(i => (long)i.Key.Length + i.Value.Length);
 }
 
-/// <summary>How the writes of one actor become entries of the log. Pure.</summary>
+/// <summary>Pure functions that group the writes of one actor into Raft log entries.</summary>
 internal static class WritePlan
 {
     /// <summary>
-    /// How many of the writes, from the first on, can be stored: those before one that is rejected, because the journal
-    /// of an id has no gaps. None where a number does not follow the one before: whoever wrote that does not know where
-    /// it is.
+    /// Returns the number of writes before the first rejected one; later writes would leave a gap in the journal.
+    /// Returns 0 if the sequence numbers are not consecutive, because the writer has then lost its position.
     /// </summary>
     public static int Storable(IReadOnlyList<WriteBytes> writes)
     {
@@ -38,8 +37,8 @@ internal static class WritePlan
     }
 
     /// <summary>
-    /// Ranges of the first <paramref name="count"/> writes that go into one entry each: whole writes, in order, as many
-    /// as fit, at least one.
+    /// Splits the first <paramref name="count"/> writes into one range per log entry. Each range has as many whole
+    /// writes as fit, and at least one.
     /// </summary>
     public static IEnumerable<Range> Entries(IReadOnlyList<WriteBytes> writes, int count, long entryBytes)
     {

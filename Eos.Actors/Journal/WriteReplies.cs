@@ -4,14 +4,14 @@ using Akka.Persistence;
 namespace Eos.Journal;
 
 /// <summary>
-/// The answers to one WriteMessages, in the order of Akka's protocol: for the whole, then event by event with the
-/// sender of each.
+/// Sends the replies to a <c>WriteMessages</c> request in the order that Akka requires: one for the whole request, then
+/// one per event with that event's sender.
 /// </summary>
 internal static class WriteReplies
 {
     /// <param name="writes">The atomic writes among the envelopes, in order.</param>
-    /// <param name="stored">So many of them are stored.</param>
-    /// <param name="failure">Why the others are not, those apart that were rejected.</param>
+    /// <param name="stored">The number of writes that were stored.</param>
+    /// <param name="failure">The error for the remaining writes, except rejected ones.</param>
     public static void Send(
         WriteMessages request,
         IReadOnlyList<IPersistentEnvelope> envelopes,

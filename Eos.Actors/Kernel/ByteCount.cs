@@ -4,15 +4,15 @@ using System.Globalization;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Sizes as administrators write them: `1000`, `64M`, `1.5T`, `2TB`, `10 GB`, `4GiB`; units without `i` are powers of
-/// 1000, as in EOS.
+/// Parses sizes such as <c>1000</c>, <c>64M</c>, <c>1.5T</c>, <c>2TB</c>, <c>10 GB</c> and <c>4GiB</c>. Units without
+/// <c>i</c> are powers of 1000, as in EOS.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ByteCount
 {
     private const string Units = "KMGTPE";
 
-    /// <summary>Null: it is no size.</summary>
+    /// <summary>Returns the size in bytes, or null if the text is not a valid size.</summary>
     public static ulong? Parse(string text)
     {
         var rest = text.AsSpan().Trim();

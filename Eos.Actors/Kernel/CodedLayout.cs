@@ -4,24 +4,23 @@ using System.Globalization;
 
 namespace Eos.Kernel;
 
-/// <summary>An erasure-coded layout as it is named: EOS's five, and `rs:K+M`.</summary>
-/// <param name="Parities">Stripes that may be lost.</param>
-/// <param name="Stripes">In all, unless somebody says another number.</param>
+/// <summary>A named erasure-coded layout: one of the five in EOS, or <c>rs:K+M</c>.</summary>
+/// <param name="Parities">The number of stripes that may be lost.</param>
+/// <param name="Stripes">The default total number of stripes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int Stripes)
 {
-    /// <summary>The largest number of stripes.</summary>
     public const int MaxStripes = 16;
 
-    /// <summary>A layout id has three bits for them.</summary>
+    /// <summary>The max number of parity stripes. A layout id stores the number in three bits.</summary>
     public const int MaxParities = 7;
 
-    /// <summary>EOS's least number of stripes of its own five.</summary>
+    /// <summary>The min number of stripes that EOS requires for its five layouts.</summary>
     private const int MinStripes = 5;
 
     private const string FreePrefix = "rs:";
 
-    /// <summary>Those of EOS.</summary>
+    /// <summary>The layouts that EOS defines.</summary>
     public static ImmutableArray<CodedLayout> Named { get; } =
     [
         new("raid5", LayoutType.Raid5, 1, 5),
@@ -31,18 +30,18 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
         new("qrain", LayoutType.Qrain, 4, 12),
     ];
 
-    /// <summary>Their names, for people.</summary>
+    /// <summary>The list of layout names, for use in messages.</summary>
     public static string Names { get; } = string.Join(", ", Named.Select(layout => layout.Name)) + " and rs:K+M";
 
     /// <summary>
-    /// The layout of that name; null if it is none, or `rs:K+M` with less than one of either, or more than an id holds.
+    /// Parses a layout name. Returns null if it is unknown, or if K or M in <c>rs:K+M</c> is out of range.
     /// </summary>
     public static CodedLayout? Parse(string name) =>
         name.StartsWith(FreePrefix, StringComparison.Ordinal)
             ? ParseFree(name)
             : Named.FirstOrDefault(layout => layout.Name == name);
 
-    /// <summary>Why an id can't be that of a file; null: it can, or it is not erasure-coded.</summary>
+    /// <summary>Validates an erasure-coded layout id. Returns null if it is valid or not erasure-coded.</summary>
     public static Refusal? Against(LayoutId layout)
     {
         if (layout.Type < LayoutType.Archive)

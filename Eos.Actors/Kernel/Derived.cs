@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Keeps one value that is made from another with the record that has both, for as long as its source is the same
-/// object. Says nothing about equality.
+/// A record field that caches a value derived from another field, until the source reference changes. It does not
+/// affect the record's equality.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct Derived : IEquatable<Derived>

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Kernel;
 
 /// <summary>
-/// The ways to ask CERN's EOS to encrypt or obfuscate a file. Eos stores bytes as they come, so each is refused with
-/// ENOTSUP. Null: nothing of the kind is asked for.
+/// Rejects the settings that make CERN's EOS encrypt or obfuscate a file. Eos stores data unchanged, so the checks
+/// return ENOTSUP if such a setting is present, and null otherwise.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Encryption
@@ -21,24 +21,24 @@ public static class Encryption
             _ => null,
         };
 
-    /// <summary>Earlier releases accepted the attributes, so a directory may still ask for obfuscated files.</summary>
+    /// <summary>Checks a directory for obfuscation attributes, which earlier releases accepted.</summary>
     internal static Refusal? ValidateDirectory(IReadOnlyDictionary<string, string> attributes) =>
         DirectoryKeys.FirstOrDefault(key => attributes.GetValueOrDefault(key, "0") != "0") is { } set
             ? new(Errno.NotSupported, $"{Refuse(set).Text}; to write here, remove that attribute of the directory")
             : null;
 
-    /// <summary>Of a key behind the `?` of a URL.</summary>
+    /// <summary>Checks a URL query parameter.</summary>
     internal static Refusal? ValidateOption(string key, string value) =>
         (key, value) is ("eos.key", not "") or ("eos.obfuscate", not ("" or "0")) ? Refuse(key) : null;
 
-    /// <exception cref="EosException">This key behind the `?` of a URL asks for it.</exception>
+    /// <exception cref="EosException">The URL query parameter requests encryption or obfuscation.</exception>
     public static void RequireNoOption(string key, string value)
     {
         if (ValidateOption(key, value) is not null)
             throw Error(key);
     }
 
-    /// <exception cref="EosException">This process has the variable.</exception>
+    /// <exception cref="EosException">The environment variable <c>EOS_FUSE_SECRET</c> is set.</exception>
     public static void RequireNoSecret()
     {
         if (!string.IsNullOrEmpty(Environment.GetEnvironmentVariable(SecretVariable)))

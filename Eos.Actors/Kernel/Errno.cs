@@ -49,7 +49,7 @@ public enum Errno
     KeyExpired = 127,
 }
 
-/// <summary>What the C library's strerror says on Linux: the words that EOS prints.</summary>
+/// <summary>Provides the Linux <c>strerror</c> texts, which EOS prints.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Errnos
 {

@@ -2,10 +2,10 @@ using System.ComponentModel;
 
 namespace Eos.Kernel;
 
-/// <summary>What one node answers to a question that went to all nodes.</summary>
+/// <summary>One node's response to a query that was sent to all nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeReply
 {
-    /// <summary>`host:port` of who answers.</summary>
+    /// <summary>The responding node, as <c>host:port</c>.</summary>
     string Node { get; }
 }

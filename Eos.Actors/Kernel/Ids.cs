@@ -8,12 +8,12 @@ namespace Eos.Kernel;
 /// </summary>
 public readonly record struct FileId(ulong Value) : IComparable<FileId>
 {
-    /// <summary>EOS's inode: the id shifted by 28 bits, or, if too large for that, with the highest bit set.</summary>
+    /// <summary>The EOS inode: the id shifted left by 28 bits or, if too large, with the top bit set.</summary>
     public ulong Inode => Value < 1UL << 35 ? Value << 28 : Value | 1UL << 63;
 
     public int CompareTo(FileId other) => Value.CompareTo(other.Value);
 
-    /// <summary>Lower-case hexadecimal, at least eight digits: EOS's fxid.</summary>
+    /// <summary>Formats the id as an EOS fxid: at least eight lowercase hexadecimal digits.</summary>
     public override string ToString() => Value.ToString("x8", CultureInfo.InvariantCulture);
 }
 
@@ -28,7 +28,7 @@ public readonly record struct DirectoryId(ulong Value) : IComparable<DirectoryId
 
     public int CompareTo(DirectoryId other) => Value.CompareTo(other.Value);
 
-    /// <summary>Sixteen hexadecimal digits: also the entity id of the directory's actor.</summary>
+    /// <summary>Formats the id as 16 hex digits, which is also the entity id of the directory's actor.</summary>
     public override string ToString() => Value.ToString("x16", CultureInfo.InvariantCulture);
 }
 
@@ -45,10 +45,10 @@ public readonly record struct FsId(uint Value) : IComparable<FsId>
 /// </summary>
 public readonly record struct OpId(Guid Client, ulong Number)
 {
-    /// <summary>`client/number`: 32 hexadecimal digits, a slash, a decimal number.</summary>
+    /// <summary>Formats the id as <c>client/number</c>, with 32 hexadecimal digits and a decimal number.</summary>
     public override string ToString() => $"{Client:n}/{Number.ToString(CultureInfo.InvariantCulture)}";
 
-    /// <summary>Reads what <see cref="ToString"/> writes; false on anything else.</summary>
+    /// <summary>Parses the format that <see cref="ToString"/> produces.</summary>
     public static bool TryParse(string? text, out OpId op)
     {
         op = default;
@@ -69,7 +69,7 @@ public readonly record struct OpenId(OpId Op)
 {
     public override string ToString() => Op.ToString();
 
-    /// <summary>Reads what <see cref="ToString"/> writes; false on anything else.</summary>
+    /// <summary>Parses the format that <see cref="ToString"/> produces.</summary>
     public static bool TryParse(string? text, out OpenId open)
     {
         var known = OpId.TryParse(text, out var op);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Eos.Kernel;
 
 /// <summary>
-/// How the bytes of a file are laid out on filesystems. The numbers are EOS's, but for the last, which is the largest
-/// that an id holds: far from those that EOS may add. Append only.
+/// Specifies how a file is stored on filesystems. The numbers match EOS, except for <c>Rs</c>, which uses the max value
+/// to avoid types that EOS may add. New values may only be appended.
 /// </summary>
 public enum LayoutType
 {
@@ -16,7 +16,7 @@ public enum LayoutType
     Qrain = 5,
     Raid5 = 6,
 
-    /// <summary>`rs:K+M`: as many data and parity stripes as somebody wants.</summary>
+    /// <summary><c>rs:K+M</c>, with a configurable number of data and parity stripes.</summary>
     Rs = 15,
 }
 
@@ -29,7 +29,7 @@ public readonly record struct LayoutId(uint Value)
 {
     private const uint BlockChecksumBits = 0xf << 20;
 
-    /// <param name="blockSizeCode">0 to 7: see <see cref="BlockSize"/>.</param>
+    /// <param name="blockSizeCode">A value from 0 to 7; see <see cref="BlockSize"/>.</param>
     public static LayoutId Create(LayoutType type, int stripes, ChecksumType checksum, int blockSizeCode = 0) =>
         new(
             (uint)checksum
@@ -39,9 +39,9 @@ public readonly record struct LayoutId(uint Value)
                 | (uint)ChecksumType.None << 20
         );
 
-    /// <summary>Of an erasure-coded layout. Blocks of stripes always have CRC32C.</summary>
-    /// <param name="stripes">In all.</param>
-    /// <param name="parities">1 to 7 of them.</param>
+    /// <summary>Creates an erasure-coded layout id. Its block checksum is always CRC32C.</summary>
+    /// <param name="stripes">The total number of stripes.</param>
+    /// <param name="parities">The number of parity stripes, 1 to 7.</param>
     public static LayoutId CreateCoded(
         LayoutType type,
         int stripes,
@@ -60,18 +60,18 @@ public readonly record struct LayoutId(uint Value)
     public int Stripes => (int)(Value >> 8 & 0xff) + 1;
     public int Parities => (int)(Value >> 28 & 0x7);
 
-    /// <summary>The file lies in stripes, of which some are parity; else each filesystem has all of it.</summary>
+    /// <summary>Whether the file is erasure-coded, rather than stored as full replicas.</summary>
     public bool IsCoded => Type >= LayoutType.Archive && Parities > 0 && Parities < Stripes;
 
-    /// <summary>How many filesystems it takes to read a file.</summary>
+    /// <summary>The number of filesystems needed to read a file.</summary>
     public int Needed => IsCoded ? Stripes - Parities : 1;
 
     /// <summary>
-    /// EOS's `dX`: how many more filesystems than it takes have the file, and one. 0: it can't be read.
+    /// Returns EOS's redundancy <c>dX</c>: the number of spare locations plus one, or 0 if unreadable.
     /// </summary>
     public int Redundancy(int locations) => Math.Max(0, locations - Needed + 1);
 
-    /// <summary>Bytes of one block: 4 KiB, 64 KiB, 128 KiB, 512 KiB, 1, 4, 16 or 64 MiB.</summary>
+    /// <summary>The block size in bytes: 4, 64, 128 or 512 KiB, or 1, 4, 16 or 64 MiB.</summary>
     public int BlockSize =>
         (Value >> 16 & 0xf) switch
         {
@@ -85,15 +85,15 @@ public readonly record struct LayoutId(uint Value)
             _ => 64 << 20,
         };
 
-    /// <summary>Bytes on disks for so many bytes of a file: a replica each, or stripes with their parities.</summary>
+    /// <summary>Converts a file size to bytes on disk, including replicas or parity.</summary>
     public ulong PhysicalOf(ulong size) =>
         IsCoded ? (ulong)((UInt128)size * (ulong)Stripes / (ulong)Needed) : size * (ulong)Stripes;
 
-    /// <summary>How many bytes of a file so many bytes on disks are for: at most, rounded down.</summary>
+    /// <summary>Converts bytes on disk to a file size, rounded down.</summary>
     public ulong LogicalOf(ulong physical) =>
         IsCoded ? (ulong)((UInt128)physical * (ulong)Needed / (ulong)Stripes) : physical / (ulong)Stripes;
 
-    /// <summary>The word for the type: plain, replica, archive, raiddp, raid6, qrain, raid5, `rs:8+3`.</summary>
+    /// <summary>The name of the layout type, such as plain, replica, raid6 or <c>rs:8+3</c>.</summary>
     public string TypeName =>
         Type == LayoutType.Rs
             ? string.Create(CultureInfo.InvariantCulture, $"rs:{Needed}+{Parities}")

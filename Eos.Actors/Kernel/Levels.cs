@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Eos.Kernel;
 
-/// <summary>The levels from the lowest to the highest, both included.</summary>
+/// <summary>An inclusive range of levels.</summary>
 internal readonly record struct LevelRange(int Lowest, int Highest)
 {
     public bool Has(int level) => level >= Lowest && level <= Highest;
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Lowest}..{Highest}");
 
-    /// <summary>Null: the text is not as <see cref="ToString"/> writes it.</summary>
+    /// <summary>Parses the format of <see cref="ToString"/>. Returns null for other text.</summary>
     public static LevelRange? Parse(string text) =>
         text.Split("..") is [var first, var last]
         && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var lowest)
@@ -28,43 +28,42 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with packs, and with opens that are stored together with their commits.</summary>
     public const int OfPacks = 4;
 
-    /// <summary>The first format in which the hard links of a file may lie in several directories.</summary>
+    /// <summary>The first format in which a file's hard links may be in different directories.</summary>
     public const int OfSpreadLinks = 4;
 
     /// <summary>The first format with checksums on metadata rows and store ids in disk labels.</summary>
     public const int VerifiedMetadata = 5;
 
     /// <summary>
-    /// The format from which all protocols make S3 versions, and links and renames leave their attributes.
+    /// The first format in which all protocols create S3 versions, and hard links and renames are recorded in file
+    /// attributes.
     /// </summary>
     public const int OfEntryRoles = 5;
 
     /// <summary>The first format with users, teams, POSIX permissions and bucket policies.</summary>
     public const int OfAccounts = 5;
 
-    /// <summary>The first format in which the records of files say which mounts have them open.</summary>
+    /// <summary>The first format in which file records list the mounts that have the file open.</summary>
     public const int OfOpenState = 5;
 
-    /// <summary>
-    /// The first format with trees, their feeds and mirrors, and with requests that other sites forward.
-    /// </summary>
+    /// <summary>The first format with trees, change feeds, mirrors and requests forwarded by other sites.</summary>
     public const int OfSites = 5;
 
     /// <summary>
     /// The first format in which data servers fetch the sources of a copy and send rebuilt stripes to each other, and
-    /// in which the metadata of an object is replaced in place.
+    /// in which object metadata is replaced in place.
     /// </summary>
     public const int OfServerCopies = 5;
 
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
 
-    /// <summary>The format from which on rows of indexes are short, and pages and snapshots are compressed.</summary>
+    /// <summary>The first format with short index rows and compressed pages and snapshots.</summary>
     public const int CompactMetadata = 4;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 
-    /// <summary>Null: the text is not as <see cref="ToString"/> writes it.</summary>
+    /// <summary>Parses the format of <see cref="ToString"/>. Returns null for other text.</summary>
     public static Levels? Parse(string text) =>
         text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) is ["messages", var sent, "formats", var stored]
         && LevelRange.Parse(sent) is { } messages
@@ -72,12 +71,12 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
             ? new Levels(messages, formats)
             : null;
 
-    /// <summary>The error for a feature of <see cref="OfAccounts"/> in an older format. Null: it can be used.</summary>
+    /// <summary>Returns an error if the format is older than <see cref="OfAccounts"/>, or else null.</summary>
     public static Refusal? RequireAccounts(int format, string feature) =>
         format >= OfAccounts ? null : new(Errno.NotSupported, $"{feature} needs 'eos upgrade finish' first");
 
-    /// <summary>Why a build with these levels can't use data of that format; null: it can.</summary>
-    /// <param name="what">What has the format, as the subject of a sentence.</param>
+    /// <summary>Returns an error if this build does not support the format, or else null.</summary>
+    /// <param name="what">The name of the data, used as the subject of the message.</param>
     public Refusal? Check(int format, string what)
     {
         if (Formats.Has(format))

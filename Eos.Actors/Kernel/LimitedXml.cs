@@ -3,29 +3,29 @@ using System.Xml.Linq;
 
 namespace Eos.Kernel;
 
-/// <summary>Reads XML of users. No DTD is read, so there are no entities.</summary>
+/// <summary>Parses untrusted XML within size limits. DTDs, and therefore entities, are prohibited.</summary>
 internal static class LimitedXml
 {
     public const int MaxDepth = 64;
 
     public const int MaxNameLength = 256;
 
-    /// <summary>Of one element.</summary>
+    /// <summary>The max number of attributes per element.</summary>
     private const int MaxAttributes = 256;
 
-    /// <summary>Different names in a document of S3. Each stays in memory while any document is in use.</summary>
+    /// <summary>The max distinct names in an S3 document. Names stay in memory while any document is in use.</summary>
     private const int MaxBareNames = 256;
 
-    /// <summary>Of a tag, comment or CDATA section. The reader takes each whole before it can be judged.</summary>
+    /// <summary>The max size of a tag, comment or CDATA section, which the reader buffers unchecked.</summary>
     private const int MaxNodeBytes = 80 << 10;
 
     private const int MaxErrorLength = 300;
 
     private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
 
-    /// <param name="maxNodes">Elements and attributes.</param>
-    /// <param name="why">The errno of what is not valid.</param>
-    /// <exception cref="EosException">It is not valid, or over a limit.</exception>
+    /// <param name="maxNodes">The max number of elements and attributes.</param>
+    /// <param name="why">The errno for invalid XML.</param>
+    /// <exception cref="EosException">The XML is invalid or exceeds a limit.</exception>
     public static XElement Parse(byte[] bytes, int maxNodes, Errno why, int maxNames = int.MaxValue)
     {
         try
@@ -41,14 +41,14 @@ internal static class LimitedXml
         }
     }
 
-    /// <summary>The same without namespaces and attributes. EBADMSG: it is not valid, or has another root.</summary>
+    /// <summary>Parses XML, dropping namespaces and attributes. Invalid XML or a wrong root is EBADMSG.</summary>
     public static XElement ParseBare(byte[] bytes, int maxNodes, string root)
     {
         var top = Parse(bytes, maxNodes, Errno.BadMessage, MaxBareNames);
         foreach (var element in top.DescendantsAndSelf())
         {
             element.Name = element.Name.LocalName;
-            // Only a grantee has an attribute, its type. Any other would be ignored, such as a filter's prefix.
+            // Only Grantee has an attribute, its type. Any other, such as a filter's prefix, would be silently ignored.
             if (element.Name != "Grantee" && element.Attributes().Any(IsOfContent))
                 throw new EosException(Errno.BadMessage, $"{element.Name} has no attributes");
             element.RemoveAttributes();
@@ -76,7 +76,7 @@ internal static class LimitedXml
             else if (reader.NodeType != XmlNodeType.EndElement && ++texts > 2 * maxNodes)
                 throw new XmlException($"it has more than {2 * maxNodes} texts and comments");
 
-            // a text comes in pieces, and its cost grows only with its length
+            // Text is read in chunks at linear cost, so it needs no limit.
             input.Allow(bytes.Length);
             _ = reader.Value;
         }
@@ -95,7 +95,7 @@ internal static class LimitedXml
         }
     }
 
-    /// <summary>Stops the reader in the middle of a node that is too long, in whatever encoding.</summary>
+    /// <summary>An input stream that stops the XML reader inside an oversized node, in any encoding.</summary>
     private sealed class MeteredInput(byte[] bytes) : MemoryStream(bytes)
     {
         private const int PieceSize = 4096;

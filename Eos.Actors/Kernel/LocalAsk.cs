@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Asks an actor whose answer comes from this process. Akka's own Ask registers a path for other nodes, and wakes a
-/// thread to remove it again.
+/// A cheaper <c>Ask</c> for replies that come from this process. Akka's <c>Ask</c> registers a temporary path for
+/// remote senders, and wakes a thread to remove it.
 /// </summary>
 internal sealed class LocalAsk : MinimalActorRef
 {
@@ -17,7 +17,7 @@ internal sealed class LocalAsk : MinimalActorRef
 
     public override IActorRefProvider Provider => ((IInternalActorRef)_asked).Provider;
 
-    /// <returns>The first message that the sender of the question is told.</returns>
+    /// <returns>The first reply.</returns>
     public static async Task<object> AskAsync(IActorRef actor, object question, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();

@@ -3,11 +3,11 @@ using System.Globalization;
 
 namespace Eos.Kernel;
 
-/// <summary>Spans of time as administrators write them.</summary>
+/// <summary>Parses durations entered by administrators.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LongSpan
 {
-    /// <summary>A number with s, min, h, d, w, mo (30 days) or y (365 days) behind it; without: seconds.</summary>
+    /// <summary>Parses a number followed by s (the default), min, h, d, w, mo (30 days) or y (365 days).</summary>
     public static TimeSpan? Parse(string text)
     {
         var digits = text.TakeWhile(char.IsAsciiDigit).Count();

@@ -1,9 +1,9 @@
 namespace Eos.Kernel;
 
-/// <summary>The operation ids of a mount begin with its id, so every request tells from which mount it comes.</summary>
+/// <summary>Embeds a mount's id in its operation ids, so that every request identifies its mount.</summary>
 internal static class MountIds
 {
-    /// <returns>A random number for an operation of any other client.</returns>
+    /// <returns>The mount id, or a random number if the client is not a mount.</returns>
     public static ulong Of(OpId op) => BitConverter.ToUInt64(op.Client.ToByteArray());
 
     public static Guid Mark(Guid client, ulong mount) =>

@@ -1,25 +1,28 @@
 namespace Eos.Kernel;
 
 /// <summary>
-/// Keeps a short request on one thread, through all the actors that it asks, while the process is otherwise idle.
-/// Waking a thread for each step would cost more than the steps. In a busy process it uses the pool as usual.
+/// Keeps a short request on one thread across all the actors it calls, while the process is otherwise idle. Waking a
+/// thread for each step would cost more than the steps. A busy process uses the thread pool.
 /// </summary>
 internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
 {
-    /// <summary>For one request.</summary>
+    /// <summary>Creates the context for one request.</summary>
     public OneThreadContext()
         : this(WorkQueue.Shared) { }
 
     private WorkQueue Queue => queue;
 
-    /// <summary>For a web server, which holds no lock. It may return only when the request waits for others.</summary>
+    /// <summary>
+    /// Runs a request on the web server's thread, which must hold no lock. The call may not return until the request
+    /// first waits.
+    /// </summary>
     public async Task RunAsync<T>(Func<T, Task> serve, T request)
     {
         await queue.LendThread(held: this);
         await Begin(serve, request);
     }
 
-    /// <summary>For an actor: the work begins outside of its turn, so it may wait for a disk.</summary>
+    /// <summary>Runs an actor's work outside its message handler, so that the work may block on a disk.</summary>
     public async Task<T> RunLaterAsync<T>(Func<Task<T>> work)
     {
         var result = default(T)!;
@@ -33,7 +36,7 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
         }
     }
 
-    /// <summary>For a reader that has lent its thread itself, and reads on meanwhile.</summary>
+    /// <summary>Starts a request for a connection reader that has already lent its thread and keeps reading.</summary>
     public Task Begin<T>(Func<T, Task> serve, T request)
     {
         var before = Current;
@@ -59,7 +62,7 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
 
     public override SynchronizationContext CreateCopy() => this;
 
-    /// <summary>It ends outside of the context: else whoever awaits it would go on in another thread.</summary>
+    /// <summary>Clears the context before completing; otherwise the awaiter would resume on another thread.</summary>
     private static async Task ServeAsync<T>(Func<T, Task> serve, T request)
     {
         try
@@ -83,7 +86,9 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
                 lent.OnCompleted(Execute);
         }
 
-        /// <summary>Actors that run next on this thread must not find the context.</summary>
+        /// <summary>
+        /// Runs the step, then clears the context so that later actors on this thread do not inherit it.
+        /// </summary>
         public void Execute()
         {
             SetSynchronizationContext(context);

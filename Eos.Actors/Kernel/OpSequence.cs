@@ -4,22 +4,21 @@ using System.ComponentModel;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Hands out operation ids in lanes: each lane is a client by itself with one operation at a time, so that all below
-/// the current one are answered,
-/// however long another lane's operation takes. As many lanes as there are operations at once. Thread-safe.
+/// Issues operation ids in lanes, one lane per concurrent operation. Each lane acts as a separate client with one
+/// operation at a time, so all its earlier ids have been answered, however slow other lanes are. Thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpSequence
 {
     private readonly ConcurrentStack<Lane> _free = new();
 
-    /// <summary>Names a new lane. A simulation gives the same names in each run.</summary>
+    /// <summary>Creates the client id of a new lane. Simulations replace it to be deterministic.</summary>
     internal Func<Guid> NewClient { get; init; } = Guid.NewGuid;
 
-    /// <summary>The mount whose id all operations carry from now on; 0: none.</summary>
+    /// <summary>The mount id to embed in new operation ids, or 0 for none.</summary>
     internal ulong Mount { get; set; }
 
-    /// <summary>A lane to itself until it is given back; its next operation.</summary>
+    /// <summary>Reserves a lane until <see cref="End"/> is called, and advances it to its next operation.</summary>
     public Lane Begin()
     {
         var lane =
@@ -31,13 +30,12 @@ public sealed class OpSequence
     }
 
     /// <summary>
-    /// Gives a lane back whose operation has been answered. One without an answer is never given back: its next
-    /// operation would say that there had been one, and directories would
-    /// forget what may still be asked for.
+    /// Releases a lane whose operation was answered. Never release an unanswered lane: its next id would acknowledge
+    /// the operation, and directories would discard a result that a retry may need.
     /// </summary>
     public void End(Lane lane) => _free.Push(lane);
 
-    /// <summary>A client of one operation at a time.</summary>
+    /// <summary>A client id that runs one operation at a time.</summary>
     public sealed class Lane(Guid client)
     {
         private ulong _number;

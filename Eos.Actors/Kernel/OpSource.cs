@@ -8,7 +8,7 @@ public sealed class OpSource(Guid client)
 {
     private ulong _last;
 
-    /// <summary>A client that nobody else is: for actors that ask on their own behalf.</summary>
+    /// <summary>Creates a source with a new client id, for actors that send their own requests.</summary>
     public static OpSource Fresh() => new(Guid.NewGuid());
 
     public OpId Next() => new(client, Interlocked.Increment(ref _last));

@@ -5,26 +5,23 @@ using System.Text.Encodings.Web;
 
 namespace Eos.Kernel;
 
-/// <summary>Users' text in lines for programs: none of it reads as another key or as another line.</summary>
+/// <summary>Escapes user text in machine-readable output, so that it cannot inject a key or a line.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PlainText
 {
-    /// <summary>A name as it stands. One with control characters is in quotes and escaped as in JSON.</summary>
+    /// <summary>Returns the name unchanged, or as a JSON string if it has control characters.</summary>
     public static string Name(string text) => text.Any(IsControl) ? Quoted(text) : text;
 
-    /// <summary>
-    /// A value between others. Blanks and control characters put it in quotes, escaped as in JSON; one without them
-    /// stands as it is.
-    /// </summary>
+    /// <summary>Returns the value unchanged, or as a JSON string if it has whitespace or control characters.</summary>
     public static string Value(string text) =>
         text.Any(c => char.IsWhiteSpace(c) || IsControl(c)) ? Quoted(text) : text;
 
     public static string Quoted(string text) => $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text)}\"";
 
-    /// <summary>Control characters escaped as in JSON, everything else as it stands.</summary>
+    /// <summary>Escapes control characters as in JSON and leaves all others unchanged.</summary>
     public static string OneLine(string text) => text.Any(IsControl) ? string.Concat(text.Select(Escaped)) : text;
 
-    /// <summary>A cell of a table as EOS prints it: %20 for a blank, and so on for what would end the value.</summary>
+    /// <summary>Formats a table cell as EOS does, percent-encoding spaces and other delimiters.</summary>
     public static string Cell(string text)
     {
         if (!text.Any(c => c == '%' || EndsValue(c)))
@@ -47,12 +44,12 @@ public static class PlainText
     private static string Escaped(char c) =>
         IsControl(c) ? JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(c.ToString()) : c.ToString();
 
-    /// <summary>A per cent sign that a reader would take for the begin of an encoded byte.</summary>
+    /// <summary>Checks whether the text starts with what looks like a percent-encoded byte.</summary>
     private static bool LooksEncoded(ReadOnlySpan<char> text) =>
         text is ['%', var high, var low, ..] && char.IsAsciiHexDigit(high) && char.IsAsciiHexDigit(low);
 
     private static bool EndsValue(char c) => c == '"' || char.IsWhiteSpace(c) || IsControl(c);
 
-    /// <summary>Programs end a line at some of them; terminals obey others.</summary>
+    /// <summary>Checks for characters that may end a line or control a terminal.</summary>
     private static bool IsControl(char c) => char.IsControl(c) || c is '\u2028' or '\u2029';
 }

@@ -2,19 +2,19 @@ using System.Runtime.InteropServices;
 
 namespace Eos.Kernel;
 
-/// <summary>What the operating system allows this process. The budgets of a node are shares of it.</summary>
+/// <summary>The operating system's limits for this process. A node's budgets are fractions of them.</summary>
 internal static partial class ProcessLimits
 {
     private const int LinuxOpenFiles = 7; // RLIMIT_NOFILE
     private const int BsdOpenFiles = 8;
 
-    /// <summary>Counts where the system allows more, or does not tell.</summary>
+    /// <summary>The cap on open files, also used if the system reports no limit.</summary>
     private const long MaxOpenFiles = 1 << 20;
 
-    /// <summary>Files and sockets that may be open at once (`ulimit -n`).</summary>
+    /// <summary>The max number of open files and sockets (<c>ulimit -n</c>).</summary>
     public static long OpenFiles { get; } = ReadOpenFiles();
 
-    /// <summary>Bytes of memory: the machine's, or less where a container or the runtime sets a limit.</summary>
+    /// <summary>The machine's memory in bytes, or the container's or runtime's limit if that is lower.</summary>
     public static long Memory { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     private static long ReadOpenFiles()

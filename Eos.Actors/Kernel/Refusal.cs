@@ -5,20 +5,20 @@ public sealed record Refusal(Errno Why, string Text)
 {
     internal ErrorReason Reason { get; init; }
 
-    /// <summary>The same error with a path before its message.</summary>
+    /// <summary>Returns this error with the path prefixed to its message.</summary>
     internal Refusal At(object path) => this with { Text = $"{path}: {Text}" };
 
     internal EosException ToException() => new(Why, Text) { Reason = Reason };
 }
 
-/// <summary>Tells errors with the same errno apart. New values may only be appended.</summary>
+/// <summary>Distinguishes errors that have the same errno. New values may only be appended.</summary>
 internal enum ErrorReason
 {
     None = 0,
     WebDavLock = 1,
     ObjectLock = 2,
 
-    /// <summary>Unlike a read-only disk, it is no reason to retry.</summary>
+    /// <summary>The tree is read-only. Unlike with a read-only disk, a retry does not help.</summary>
     ReadOnlyTree = 3,
 }
 

@@ -1,6 +1,6 @@
 namespace Eos.Kernel;
 
-/// <summary>Maps between the documented names of settings and the names that earlier releases had for them.</summary>
+/// <summary>Maps between the current names of settings and their names in earlier releases.</summary>
 internal static class RenamedSettings
 {
     private static readonly Dictionary<string, string> CurrentNames = new()

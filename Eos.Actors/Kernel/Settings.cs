@@ -13,7 +13,7 @@ public sealed class Settings
     private readonly string _path;
     private readonly ICollection<string>? _reads;
 
-    /// <param name="reads">Gets the full name of every key that is read.</param>
+    /// <param name="reads">Collects the full name of every key that is read.</param>
     public Settings(Config config, string path, ICollection<string>? reads = null)
     {
         _config = ReferenceEquals(config, Reference) ? config : config.WithFallback(Reference);
@@ -21,10 +21,10 @@ public sealed class Settings
         _reads = reads;
     }
 
-    /// <summary>Every key of Eos with its default: the embedded eos.reference.conf.</summary>
+    /// <summary>The defaults of all Eos settings, from the embedded <c>eos.reference.conf</c>.</summary>
     public static Config Reference { get; } = Embedded("eos.reference.conf");
 
-    /// <summary>A configuration file that is part of this assembly.</summary>
+    /// <summary>Loads a configuration file that is embedded in this assembly.</summary>
     public static Config Embedded(string name)
     {
         using var stream = typeof(Settings).Assembly.GetManifestResourceStream(name)
@@ -33,7 +33,7 @@ public sealed class Settings
         return ConfigurationFactory.ParseString(reader.ReadToEnd());
     }
 
-    /// <summary>A section below this one.</summary>
+    /// <summary>Returns a subsection.</summary>
     public Settings Section(string key) => new(_config, $"{_path}.{key}", _reads);
 
     public TimeSpan Duration(string key) =>
@@ -55,16 +55,16 @@ public sealed class Settings
     public IReadOnlyList<string> Texts(string key) =>
         Read(key, p => (IReadOnlyList<string>)[.. _config.GetStringList(p)]);
 
-    /// <summary>A number of bytes: `64KiB`, `1G`.</summary>
+    /// <summary>Reads a size in bytes, such as <c>64KiB</c> or <c>1G</c>.</summary>
     public long Bytes(string key) =>
         Read(key, p => _config.GetByteSize(p) ?? throw new FormatException("no byte size"));
 
-    /// <summary>Permission bits, written in octal.</summary>
+    /// <summary>Reads permission bits in octal.</summary>
     public int Octal(string key) => Read(key, p => Convert.ToInt32(_config.GetString(p), 8));
 
     /// <summary>
-    /// Whole seconds or milliseconds; null: anything else. Akka.NET compiles a regular expression for its first
-    /// duration, which takes a fifth of the time of a short command.
+    /// Parses whole seconds or milliseconds, or returns null. This avoids Akka.NET's parser, whose regular expression
+    /// takes a fifth of a short command's run time to compile.
     /// </summary>
     private static TimeSpan? PlainDuration(ReadOnlySpan<char> text) =>
         text switch

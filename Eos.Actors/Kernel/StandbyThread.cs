@@ -1,8 +1,8 @@
 namespace Eos.Kernel;
 
 /// <summary>
-/// A thread that runs one action on request, for as long as the process lasts. A request wakes only this thread,
-/// whereas an idle thread pool wakes a second worker in case more work follows.
+/// A thread that runs one action on request, for the lifetime of the process. A request wakes only this thread, whereas
+/// an idle thread pool wakes a second worker in case more work follows.
 /// </summary>
 internal sealed class StandbyThread
 {

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Eos.Kernel;
 
-/// <summary>A user with all groups that it is in, its own first.</summary>
+/// <summary>A system user and all its groups, with the primary group first.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SystemUser(string Name, uint Uid, ImmutableArray<SystemGroup> Groups);
 
@@ -12,8 +12,8 @@ public sealed record SystemUser(string Name, uint Uid, ImmutableArray<SystemGrou
 public readonly record struct SystemGroup(uint Gid, string Name);
 
 /// <summary>
-/// Users and groups as the C library finds them: in the machine's files, by sssd, in LDAP. It may take a while. Null:
-/// nobody has that name or number, or the library does not say.
+/// Looks up users and groups through the C library (local files, sssd, LDAP), which may be slow. Methods return null if
+/// the name or id is unknown or the lookup fails.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SystemUsers
@@ -38,12 +38,11 @@ public static partial class SystemUsers
     public static uint? Gid(string name) =>
         Ask((out Entry e, nint b, nint s, out nint f) => GroupNamed(name, out e, b, s, out f))?.Id;
 
-    /// <summary>Asks on another thread, and gives up when that takes too long.</summary>
-    /// <exception cref="TimeoutException">The library has not answered yet.</exception>
+    /// <summary>Looks up a user on another thread.</summary>
+    /// <exception cref="TimeoutException">The lookup took longer than the limit.</exception>
     public static Task<SystemUser?> FindAsync(uint uid, TimeSpan limit) => Task.Run(() => Find(uid)).WaitAsync(limit);
 
-    /// <summary>The number and the group of the user with that name.</summary>
-    /// <inheritdoc cref="FindAsync(uint, TimeSpan)"/>
+    /// <summary>Looks up a user's uid and primary gid by name. <inheritdoc cref="FindAsync(uint, TimeSpan)"/></summary>
     public static Task<(uint Uid, uint Gid)?> FindAsync(string name, TimeSpan limit) =>
         Task.Run(() => Find(name)).WaitAsync(limit);
 
@@ -97,7 +96,7 @@ public static partial class SystemUsers
         return null;
     }
 
-    /// <summary>`struct passwd` and `struct group` begin alike; the rest is room for what is not looked at.</summary>
+    /// <summary><c>struct passwd</c>, which also serves as <c>struct group</c>: their first fields match.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct Entry
     {

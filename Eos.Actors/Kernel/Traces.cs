@@ -2,20 +2,20 @@ using System.Diagnostics;
 
 namespace Eos.Kernel;
 
-/// <summary>The spans of a request, from its port to the disk. All are null unless somebody collects them.</summary>
+/// <summary>Creates a request's tracing spans, from endpoint to disk. They are null without a listener.</summary>
 internal static class Traces
 {
     public const string Name = "Eos";
 
-    /// <summary>Header and query key with the span that a request continues, as W3C writes it.</summary>
+    /// <summary>The header and query key that carries the parent span, in W3C format.</summary>
     public const string ParentKey = "traceparent";
 
     private static readonly ActivitySource Source = new(Name);
 
     public static bool AreCollected => Source.HasListeners();
 
-    /// <summary>A request at a port. Whatever span the thread has is not its parent.</summary>
-    /// <param name="parent">What the caller says; anything but a span is ignored.</param>
+    /// <summary>Starts the span of an incoming request, ignoring the thread's current span.</summary>
+    /// <param name="parent">The caller's <c>traceparent</c>, ignored if invalid.</param>
     public static Activity? BeginRequest(string name, string? parent = null)
     {
         Activity.Current = null;
@@ -23,7 +23,7 @@ internal static class Traces
         return Source.StartActivity(name, ActivityKind.Server, context);
     }
 
-    /// <summary>A step of the request that is being traced. Background work begins no traces.</summary>
+    /// <summary>Starts a child span if a request is being traced. Background work starts no traces.</summary>
     public static Activity? BeginStep(string name) =>
         Activity.Current is { Recorded: true, IsStopped: false } ? Source.StartActivity(name) : null;
 }

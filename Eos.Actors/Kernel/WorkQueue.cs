@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Runs short pieces of work on few threads of the pool. The pool wakes a thread for each piece, which costs more than
-/// most turns of an actor. Here a thread goes on with what its last piece has added.
+/// Runs short work items on a few pool threads. The thread pool wakes a thread for each item, which costs more than
+/// most actor messages. In this queue, a thread goes on to run the items it has added.
 /// </summary>
 /// <remarks>
 /// Work that arrives at an idle queue starts on a <see cref="StandbyThread"/>. If a work item blocks, the watchdog
@@ -15,19 +15,19 @@ namespace Eos.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkQueue
 {
-    /// <summary>So many pieces wait for the thread that has added them, before another one is woken.</summary>
+    /// <summary>The max number of items that wait for the adding thread before another thread is woken.</summary>
     private const int MaxKept = 2;
 
-    /// <summary>A thread goes back to the pool after so many pieces: sockets and timers need it too.</summary>
+    /// <summary>The max items a thread runs before returning to the pool, which sockets and timers also need.</summary>
     private const int MaxConsecutive = 256;
 
-    /// <summary>Enough for one request to pass through its actors.</summary>
+    /// <summary>The max items run on a lent thread: enough for one request.</summary>
     private const int MaxOnLentThread = 32;
 
     [ThreadStatic]
     private static WorkQueue? _served;
 
-    /// <summary>Who can't go on until this thread has ended its serving; null: nobody.</summary>
+    /// <summary>The caller that is blocked until this thread stops serving the queue, or null.</summary>
     [ThreadStatic]
     private static object? _held;
 
@@ -53,7 +53,7 @@ public sealed class WorkQueue
 
     internal TimeSpan LookInterval { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Like work of the pool itself, it must not throw.</summary>
+    /// <summary>Queues a work item, which must not throw.</summary>
     public void Add(IThreadPoolWorkItem work)
     {
         _work.Enqueue(work);
@@ -64,20 +64,20 @@ public sealed class WorkQueue
             StartThreadOrWatch();
     }
 
-    /// <summary>Who awaits this goes on behind the work that waits.</summary>
+    /// <summary>Returns an awaitable that resumes after the queued work.</summary>
     public Awaitable Yield() => new(this, lendsThread: false);
 
     /// <summary>
-    /// Who awaits this goes on at once. In a process that is otherwise idle, its thread then runs the work that it has
-    /// added up to its next wait. For readers of connections, which hold no lock.
+    /// Returns an awaitable that resumes at once. In an idle process, the thread then runs the work that the caller
+    /// queued before its next wait. For connection readers, which hold no lock.
     /// </summary>
     public Awaitable LendThread() => new(this, lendsThread: true);
 
-    /// <summary>The same where a caller further up, such as a web server's loop, needs the thread back.</summary>
+    /// <summary>Lends the thread when an outer caller, such as a web server's loop, needs it back.</summary>
     internal Awaitable LendThread(object held) => new(this, lendsThread: true) { Held = held };
 
     /// <summary>
-    /// For a thread that is about to wait for a disk. If it serves a queue, other threads do until this is disposed.
+    /// Hands this thread's queue, if any, to other threads until disposed. Call it before blocking on a disk.
     /// </summary>
     internal static Absence StepAside()
     {
@@ -88,12 +88,12 @@ public sealed class WorkQueue
     }
 
     /// <summary>
-    /// Whether this thread may go on with work that can wait for a disk. A disk that hangs must hold up nobody else.
+    /// Checks whether this thread may run work that can block on a disk. A hung disk must not stall other work.
     /// </summary>
-    /// <param name="owner">Whose work it is, as <see cref="LendThread(object)"/> was told.</param>
+    /// <param name="owner">The work's owner, as passed to <see cref="LendThread(object)"/>.</param>
     internal bool MayKeep(object? owner) => IsServedAlone && (_held is null || _held == owner);
 
-    /// <summary>This thread serves, no other does, and little waits here or in the pool.</summary>
+    /// <summary>Whether only this thread serves the queue, and little work is waiting in the queue or pool.</summary>
     private bool IsServedAlone =>
         _served == this
         && Volatile.Read(ref _threads) == 1
@@ -162,7 +162,7 @@ public sealed class WorkQueue
             _timer.Change(LookInterval);
     }
 
-    /// <summary>Work that arrives meanwhile may rely on the stopped timer, so the queue is checked again.</summary>
+    /// <summary>Stops the watchdog, then rechecks the queue, because new work may have relied on the timer.</summary>
     private void StopWatching()
     {
         _timer.Change(Timeout.InfiniteTimeSpan);
@@ -171,7 +171,7 @@ public sealed class WorkQueue
             Watch();
     }
 
-    /// <summary>Starts a further thread if work has waited since the last look.</summary>
+    /// <summary>Starts another thread if work has been waiting since the last check.</summary>
     private void Look()
     {
         if (Volatile.Read(ref _taken) < _addedAtLook)

@@ -1,8 +1,8 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// What may still be deleted, in rows and in their bytes, so that neither many small rows nor a few large ones take
-/// long. At least one row.
+/// A deletion budget in rows and bytes, so that neither many small rows nor a few large ones take long. It allows at
+/// least one row.
 /// </summary>
 internal sealed class Allowance(ulong rows, ulong bytes)
 {
@@ -19,7 +19,7 @@ internal sealed class Allowance(ulong rows, ulong bytes)
 
     public static long SizeOf(KvRow row) => row.Key.Length + row.Value.Length;
 
-    /// <summary>A row was deleted.</summary>
+    /// <summary>Charges a deleted row to the budget.</summary>
     public void Take(KvRow row)
     {
         _rows--;

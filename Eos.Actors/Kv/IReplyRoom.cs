@@ -3,15 +3,14 @@ using System.ComponentModel;
 namespace Eos.Kv;
 
 /// <summary>
-/// How much may be answered to whoever asked, as it is when the machine comes to the question. Used by the thread of
-/// the machine.
+/// The memory budget for a caller's replies, evaluated when the query runs. It is used on the state machine's thread.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReplyRoom
 {
-    /// <summary>A try begins: bytes that its replies may take. What an earlier try took is given back.</summary>
+    /// <summary>Begins an attempt and returns its budget in bytes. Releases what an earlier attempt used.</summary>
     long Open();
 
-    /// <summary>The replies of this try take so many.</summary>
+    /// <summary>Records the bytes that this attempt's replies use.</summary>
     void Take(long bytes);
 }

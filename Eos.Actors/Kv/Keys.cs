@@ -33,7 +33,7 @@ internal static class Keys
 
     public static byte[] Expiration(ulong deadline, ReadOnlySpan<byte> key) => [(byte)'e', .. Number(deadline), .. key];
 
-    /// <summary>Eight bytes, the most significant first: ordered as the numbers are.</summary>
+    /// <summary>Encodes a number as eight big-endian bytes, which sort in numeric order.</summary>
     public static byte[] Number(ulong value)
     {
         var bytes = new byte[8];
@@ -44,7 +44,7 @@ internal static class Keys
     public static ulong Number(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64BigEndian(bytes);
 
     /// <summary>
-    /// Hint, then field, ordered as the pair is: a zero byte in the hint becomes 0 255, and 0 0 ends it.
+    /// Encodes a hint and a field so that they sort as a pair. A zero in the hint becomes 0 255, and 0 0 ends it.
     /// </summary>
     public static byte[] Hinted(ReadOnlySpan<byte> hint, ReadOnlySpan<byte> field)
     {
@@ -61,7 +61,7 @@ internal static class Keys
         return [.. bytes];
     }
 
-    /// <summary>Takes apart what <see cref="Hinted"/> joined.</summary>
+    /// <summary>Decodes the output of <see cref="Hinted"/>.</summary>
     public static (byte[] Hint, byte[] Field) Unhinted(ReadOnlySpan<byte> bytes)
     {
         var hint = new List<byte>(bytes.Length);

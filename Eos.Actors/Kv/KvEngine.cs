@@ -6,9 +6,9 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// The machine behind a Raft member. One thread owns machine and rows: it takes all that waits, applies the batches,
-/// then answers the questions whose state is there. A question never waits behind a batch that it did not ask for
-/// longer than one round.
+/// Runs the state machine of a Raft member on one thread. In each round, the thread applies queued batches and then
+/// answers the queries whose log index is applied. A query waits at most one round for batches that it does not depend
+/// on.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class KvEngine : IStateMachine
@@ -28,7 +28,7 @@ public sealed partial class KvEngine : IStateMachine
 
     private readonly object _gate = new();
     private readonly Queue<Batch> _batches = [];
-    private int _ownBatches; // of these, proposed through this member
+    private int _ownBatches; // The queued batches that this member proposed.
     private readonly List<Question> _asked = [];
     private readonly Queue<Action> _orders = [];
     private bool _closing;
@@ -45,11 +45,11 @@ public sealed partial class KvEngine : IStateMachine
     private readonly DigestRing _digests;
     private readonly Thread _thread;
 
-    // the thread's own
+    // Used only by the engine thread.
     private readonly List<Batch> _round = [];
     private readonly List<Question> _waiting = [];
     private readonly LateAnswers _answers = new();
-    private volatile StateFile _state; // replaced while the errands are held
+    private volatile StateFile _state; // Replaced while background tasks are paused.
     private KvMachine _machine;
     private LogIndex _applied;
     private LogIndex _rebuildsUntil;
@@ -91,11 +91,10 @@ public sealed partial class KvEngine : IStateMachine
 
     public SnapshotInfo Opened { get; }
 
-    /// <summary>Opens the state in that file, or makes an empty one.</summary>
-    /// <param name="initial">The members that found the group; what a file says itself counts more.</param>
-    /// <param name="digestInterval">Members compare the digests after entries whose index is a multiple of
-    ///     this.</param>
-    /// <exception cref="StateRefused">Torn, corrupt or foreign.</exception>
+    /// <summary>Opens or creates the state file.</summary>
+    /// <param name="initial">The founding members, used only if the file has no membership.</param>
+    /// <param name="digestInterval">Members compare digests at log indexes that are multiples of this.</param>
+    /// <exception cref="StateRefused">The file is truncated, corrupt or from another cluster.</exception>
     public static KvEngine Open(
         string file,
         string cluster,
@@ -134,7 +133,7 @@ public sealed partial class KvEngine : IStateMachine
     public string? DigestAt(LogIndex index) => _digests.At(index);
 
     /// <summary>
-    /// Ends after the round under way, with all that is applied in the file; what still waits is not answered.
+    /// Stops after the current round and writes all applied entries to the file. Pending requests get no response.
     /// </summary>
     public void Dispose()
     {
@@ -178,7 +177,7 @@ public sealed partial class KvEngine : IStateMachine
         _import.Dispose();
     }
 
-    /// <summary>False at the end.</summary>
+    /// <summary>Waits for work. Returns false if the engine is stopping.</summary>
     private bool WaitForWork()
     {
         lock (_gate)
@@ -204,7 +203,7 @@ public sealed partial class KvEngine : IStateMachine
         foreach (var order in TakeRound())
             order();
         if (_state.IsClosed)
-            return; // an order has given up reopening it
+            return; // A queued action stopped trying to reopen the file.
         foreach (var batch in _round)
             Apply(batch);
         if (_round.Count > 0)
@@ -217,7 +216,7 @@ public sealed partial class KvEngine : IStateMachine
         _answers.GiveDue(all: !_state.IsBehind);
     }
 
-    /// <summary>Batches to apply, questions to answer; returns the orders.</summary>
+    /// <summary>Takes the next round's batches and queries, and returns its queued actions.</summary>
     private Action[] TakeRound()
     {
         _round.Clear();
@@ -244,13 +243,12 @@ public sealed partial class KvEngine : IStateMachine
     }
 
     /// <summary>
-    /// Whether there is a batch, and the file is not too far behind for it. Who proposes entries here is slowed down by
-    /// <see cref="LateAnswers"/>; so while there are such entries, applying goes on for longer: nodes live by the
-    /// leases among them.
+    /// Whether a batch is queued and the write backlog allows applying it. Batches proposed by this member get a higher
+    /// limit, because they include node leases and <see cref="LateAnswers"/> already slows their senders.
     /// </summary>
     private bool CanApply => _batches.Count > 0 && !(_ownBatches > 0 ? _state.IsFull : _state.IsBehind);
 
-    /// <summary>Something to be done between two rounds, on the thread that owns the state.</summary>
+    /// <summary>Queues an action to run on the engine thread between two rounds.</summary>
     private void Order(Action what)
     {
         lock (_gate)
@@ -307,7 +305,7 @@ public sealed partial class KvEngine : IStateMachine
         _waiting.RemoveAll(q => q.At <= _applied);
     }
 
-    /// <summary>All values first, then one look at whether they still count.</summary>
+    /// <summary>Computes all responses first, then checks once that the read is still current.</summary>
     private void Answer(Question question)
     {
         if (question.At == LogIndex.None && IsRebuilding)

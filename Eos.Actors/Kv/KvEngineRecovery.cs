@@ -4,20 +4,20 @@ using Eos.Raft;
 namespace Eos.Kv;
 
 /// <summary>
-/// What is done after the disk has failed to store the state. What it was given since the last successful sync may be
-/// lost, also when a later sync succeeds. So the file is closed, what the disk has of it is stored again, and the rest
-/// is applied again from the log, which keeps it until then. Batches and questions wait meanwhile.
+/// Recovery from a disk error in the state file. Writes since the last successful sync may be lost, even if a later
+/// sync succeeds. So the file is closed, its on-disk contents are rewritten, and the rest is replayed from the log,
+/// which retains it. Batches and queries wait meanwhile.
 /// </summary>
 public sealed partial class KvEngine
 {
     private static readonly TimeSpan FlushPause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Reopens the file, and applies from the log what it lacks.</summary>
+    /// <summary>Reopens the file and replays the missing entries from the log.</summary>
     private void ApplyAgain()
     {
         var reached = _applied;
         var awaited = _state.TakeAwaited();
-        _answers.GiveDue(all: true); // they rest on the log
+        _answers.GiveDue(all: true); // These entries are durable in the log.
         do
         {
             var firm = _state.Firm;
@@ -37,9 +37,7 @@ public sealed partial class KvEngine
         _owner.Disk(null);
     }
 
-    /// <summary>
-    /// Waits until the disk has stored again what is left of a state that is closed; false when the engine ends before.
-    /// </summary>
+    /// <summary>Retries until the closed state file is rewritten. Returns false if the engine stops first.</summary>
     private bool Recovered()
     {
         if (!Tried(() => StateDatabase.Recover(_file, _origin, _settings)))
@@ -73,8 +71,8 @@ public sealed partial class KvEngine
     }
 
     /// <summary>
-    /// False when the engine ends, or the disk has failed again and this must begin again: then <see
-    /// cref="StateFile.IsLost"/> says so.
+    /// Replays the log up to <c>upTo</c>. Returns false if the engine stops. It ends early if the disk fails again,
+    /// which sets <see cref="StateFile.IsLost"/>.
     /// </summary>
     private bool AppliedAgain(LogIndex upTo)
     {
@@ -101,7 +99,7 @@ public sealed partial class KvEngine
         return true;
     }
 
-    /// <summary>Batches of the log after what is applied; null when the engine ends before they are there.</summary>
+    /// <summary>Reads the log batches after the last applied entry. Returns null if the engine stops first.</summary>
     private IReadOnlyList<LogBatch>? ReadAgain()
     {
         IReadOnlyList<LogBatch>? found = null;
@@ -121,7 +119,7 @@ public sealed partial class KvEngine
         }
     }
 
-    /// <summary>False when the engine ends.</summary>
+    /// <summary>Waits for the given time. Returns false if the engine stops.</summary>
     private bool Paused(TimeSpan time)
     {
         var begun = Stopwatch.GetTimestamp();

@@ -5,8 +5,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// What is done with the state as a whole: snapshots, checks, copies, figures. The long parts are errands on a thread
-/// of their own; callbacks come on any thread.
+/// Operations on the whole state: snapshots, verification, copies and statistics. Long steps run on a background
+/// thread, and callbacks may run on any thread.
 /// </summary>
 public sealed partial class KvEngine
 {
@@ -24,10 +24,7 @@ public sealed partial class KvEngine
     public void Import(SnapshotChunk piece, Action<ulong, bool> kept) =>
         _errands.Run(() => _snapshotErrors.Guard(() => Keep(piece, kept)));
 
-    /// <summary>
-    /// Computes the digest from all rows of the file and compares it with the one that is kept up to date. Cost: reads
-    /// everything.
-    /// </summary>
+    /// <summary>Recomputes the digest by reading every row of the file, and compares it with the stored one.</summary>
     public void Verify(Action<StateVerdict> found) =>
         AfterWriting(
             () =>
@@ -35,16 +32,16 @@ public sealed partial class KvEngine
                 var verdict = LongReading(() => StateCare.Verify(_file, _settings, () => _errands.IsClosing));
                 found(verdict);
                 if (verdict.Trouble is not null)
-                    _scrub.Restart(); // It reports the damage to the member.
+                    _scrub.Restart(); // The scrub reports the damage to the member.
             },
             e => found(new StateVerdict(Opened, "", 0, e.Message))
         );
 
     /// <summary>
-    /// Writes a copy of the state with all that is applied by now into a new or empty folder: a new group can be
-    /// founded from it (<see cref="GroupRestore"/>).
+    /// Copies the state, with all entries applied so far, into a new or empty folder. <see cref="GroupRestore"/> can
+    /// create a new group from it.
     /// </summary>
-    /// <param name="done">Up to where the copy goes, or what was wrong.</param>
+    /// <param name="done">Receives the log position of the copy, or an error.</param>
     public void Checkpoint(string folder, Action<SnapshotInfo?, string?> done) =>
         AfterWriting(
             () =>
@@ -55,7 +52,7 @@ public sealed partial class KvEngine
             e => done(null, e.Message)
         );
 
-    /// <summary>The same with only what a filter leaves of the configuration.</summary>
+    /// <summary>Writes a checkpoint with a filtered configuration.</summary>
     internal void Extract(string folder, ConfigurationFilter filter, Action<SnapshotInfo?, string?> done)
     {
         AfterWriting(() => done(LongReading(Write).Info(), null), e => done(null, e.Message));
@@ -64,14 +61,14 @@ public sealed partial class KvEngine
             StateExtract.Write(_file, folder, _origin.Cluster, filter, _settings, () => _errands.IsClosing);
     }
 
-    /// <summary>Replaces the file with a copy without gaps. Entries are applied and written meanwhile.</summary>
-    /// <param name="done">Null, or what was wrong.</param>
+    /// <summary>Replaces the file with a compacted copy. Entries are applied and written meanwhile.</summary>
+    /// <param name="done">Receives null or an error.</param>
     public void Compact(Action<string?> done) =>
         AfterWriting(() => PrepareCompaction(done), e => done(StateCompaction.Describe(_file, e)));
 
     public void Describe(Action<StateFigures> found) => Order(() => found(_state.Figures()));
 
-    /// <summary>An earlier release would leave checksums stale, so they begin when no node can go back to it.</summary>
+    /// <summary>Enables page checksums once no node can downgrade to a release that would leave them stale.</summary>
     private void EnableChecksums()
     {
         if (_state.Checksums.IsEnabled || _machine.Format < Levels.VerifiedMetadata)
@@ -83,7 +80,7 @@ public sealed partial class KvEngine
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The next round tries again. The writer meets the same disk, and reports it.
+            // The next round retries, and the state writer reports any disk error.
         }
     }
 
@@ -93,7 +90,7 @@ public sealed partial class KvEngine
         return (state, new KvMachine(state), state.Sealed.Position.Index);
     }
 
-    /// <summary>While a lagging member fetches a snapshot, the log after it must not go.</summary>
+    /// <summary>Lets the log be trimmed, unless a lagging member is fetching a snapshot.</summary>
     private void Kept(StateMark mark)
     {
         if (_export.IsHeld)
@@ -141,11 +138,11 @@ public sealed partial class KvEngine
         {
             failed(e);
             if (e is SqliteFailure { IsDamage: true } or StateRefused { IsDamage: true })
-                _scrub.Restart(); // It finds out whether the state is damaged, or only a copy.
+                _scrub.Restart(); // The scrub checks whether the state or only a copy is damaged.
         }
     }
 
-    /// <summary>Whether an errand can fail in that way without a fault in the code.</summary>
+    /// <summary>Checks whether a background task's exception is an expected error rather than a bug.</summary>
     private static bool IsOrdinary(Exception e) =>
         e is IOException or UnauthorizedAccessException or SqliteFailure or StateRefused or OperationCanceledException;
 
@@ -163,9 +160,7 @@ public sealed partial class KvEngine
         }
     }
 
-    /// <summary>
-    /// A snapshot that can't be written out or gathered is asked for, or sent, again; a damaged file is the end.
-    /// </summary>
+    /// <summary>Fails the member on a damaged file or a bug. Other snapshot errors lead to a new transfer.</summary>
     private void ErrandFailed(Exception e)
     {
         if (e is SqliteFailure { IsDamage: true } damage)
@@ -203,10 +198,7 @@ public sealed partial class KvEngine
         Order(() => Install(snapshot, kept));
     }
 
-    /// <summary>
-    /// The state that was built takes the place of this one. Until the file is renamed the old one is whole, and from
-    /// then on the new one is.
-    /// </summary>
+    /// <summary>Replaces the state with the one built from a snapshot. The rename makes the switch atomic.</summary>
     private void Install(SnapshotInfo snapshot, Action<ulong, bool> kept)
     {
         var isNewer = snapshot.Position.Index > _applied;

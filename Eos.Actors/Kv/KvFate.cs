@@ -3,23 +3,23 @@ using Eos.Raft;
 
 namespace Eos.Kv;
 
-/// <summary>What became of an entry or a question that was given to a member.</summary>
-/// <param name="Outcome">With <see cref="KvFateKind.Done"/>: what the machine gave.</param>
-/// <param name="Leader">With <see cref="KvFateKind.Refused"/>: who may take it, where that is known.</param>
-/// <param name="Why">Unless it is done.</param>
+/// <summary>The result of an entry or query that was submitted to a member.</summary>
+/// <param name="Outcome">The state machine's result, for <see cref="KvFateKind.Done"/>.</param>
+/// <param name="Leader">The leader, if known, for <see cref="KvFateKind.Refused"/>.</param>
+/// <param name="Why">The reason, unless the request is done.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvFate(KvFateKind Kind, object? Outcome, MemberId? Leader, string? Why);
 
-/// <summary>The three ends of an entry; a question is never unknown.</summary>
+/// <summary>The possible results of a request. A query's result is never unknown.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum KvFateKind
 {
-    /// <summary>Applied, or answered.</summary>
+    /// <summary>The entry was applied, or the query answered.</summary>
     Done = 0,
 
-    /// <summary>Not taken: nothing happened.</summary>
+    /// <summary>The request was rejected and had no effect.</summary>
     Refused = 1,
 
-    /// <summary>It may happen or not.</summary>
+    /// <summary>The entry may or may not be applied.</summary>
     Unknown = 2,
 }

@@ -8,43 +8,42 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// What an entry may be at most. Asked before an entry goes into the log, so that nothing oversized travels, and again
-/// by the machine, whatever is in the log. These are part of what the log means: they can't be settings, and another
-/// value is a change of format.
+/// The size limits of log entries. They are checked before an entry is logged, and again by the state machine. They
+/// affect how the log is applied, so they can't be settings, and changing one is a format change.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvLimits
 {
-    /// <summary>Longest value, key or event.</summary>
+    /// <summary>The max size of a value, key or event, in bytes.</summary>
     public const int MaxValue = 1 << 20;
 
-    /// <summary>Most bytes of events in one append.</summary>
+    /// <summary>The max bytes of events in one append.</summary>
     public const int MaxAppend = 16 << 20;
 
     /// <summary>
-    /// Most memory that the replies to one entry take (<see cref="Reply.Size"/>); what does not fit is refused, and a
-    /// value that does not fit is not taken away.
+    /// The max memory for the replies to one entry (<see cref="Reply.Size"/>). A larger reply becomes an error, and a
+    /// pop then does not remove its value.
     /// </summary>
     public const int MaxReplies = 16 << 20;
 
-    /// <summary>A page of a scan ends when it takes so much, however many rows were asked for.</summary>
+    /// <summary>The max size of a scan page in bytes, regardless of the requested count.</summary>
     public const int MaxPage = 8 << 20;
 
     /// <summary>
-    /// Longest name of a lease, holder, journal, index, counter, key of the configuration or directory, in UTF-8.
+    /// The max UTF-8 length of a lease, holder, journal, index, counter, configuration key or directory name.
     /// </summary>
     public const int MaxName = 1_024;
 
-    /// <summary>Longest key in an index.</summary>
+    /// <summary>The max size of an index key, in bytes.</summary>
     public const int MaxIndexKey = 4_096;
 
-    /// <summary>Most chunks of a snapshot.</summary>
+    /// <summary>The max number of chunks in a snapshot.</summary>
     public const int MaxChunks = 65_536;
 
-    /// <summary>Longest lease.</summary>
+    /// <summary>The max duration of a lease.</summary>
     public static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
 
-    /// <summary>Why a data command is too large; null when it is not.</summary>
+    /// <summary>Returns an error if a data command is too large, or else null.</summary>
     public static Reply.ErrorReply? Refusal(Request request)
     {
         foreach (var arg in request.Words)
@@ -55,10 +54,7 @@ public static class KvLimits
         return null;
     }
 
-    /// <summary>
-    /// Why an entry can't be: too large (EFBIG), a name too long (ENAMETOOLONG) or a nonsense (EINVAL). Null when it
-    /// can.
-    /// </summary>
+    /// <summary>Validates an entry. Returns EFBIG, ENAMETOOLONG or EINVAL, or null if it is valid.</summary>
     public static Refused? Refusal(IEntry entry) =>
         entry switch
         {

@@ -8,13 +8,13 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// The state machine that every member runs: a function of the log. The same entries at the same indexes and log times
-/// give the same rows, replies and digest everywhere. Used from one thread at a time.
+/// The deterministic state machine that every member runs. The same entries at the same indexes and log times produce
+/// the same rows, replies and digest on all members. Not thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvMachine
 {
-    /// <summary>Replies up to this are given although there is no room: they say what a write did.</summary>
+    /// <summary>Replies up to this size may exceed the budget, because they report a write's result.</summary>
     private const int SmallReply = 256;
 
     private readonly IKvStore _store;
@@ -22,7 +22,7 @@ public sealed class KvMachine
     private readonly UserSpace _user;
     private readonly SystemSpace _system;
 
-    /// <summary>Goes on where the store stopped.</summary>
+    /// <summary>Resumes from the store's last applied entry.</summary>
     public KvMachine(IKvStore store)
     {
         _store = store;
@@ -31,16 +31,17 @@ public sealed class KvMachine
         _system = new SystemSpace(new KeySpace(_rows, KeySpace.System));
     }
 
-    /// <summary>How far it has come, and the digest of everything it holds.</summary>
+    /// <summary>The last applied entry and the digest of all rows.</summary>
     public KvMark Mark => _store.Mark;
 
-    /// <summary>The format of the instance; 0 until a node has set it.</summary>
+    /// <summary>The storage format of the instance, or 0 until a node has set it.</summary>
     internal int Format => _system.Format;
 
-    /// <summary>Applies an entry and commits it with its mark.</summary>
-    /// <param name="index">Greater than any before: an entry is never applied twice. Indexes without commands may
-    ///     be left out.</param>
-    /// <param name="logTime">The log time of the entry; one that is less than the last counts as the last.</param>
+    /// <summary>Applies an entry and commits it with its log position.</summary>
+    /// <param name="index">Must exceed all earlier indexes. Indexes without commands may be skipped.</param>
+    /// <param name="logTime">
+    /// The entry's log time. If it is earlier than the previous one, that is used instead.
+    /// </param>
     public Outcome Apply(LogIndex index, TimeSpan logTime, IEntry entry)
     {
         if (index <= Mark.Applied)
@@ -53,9 +54,9 @@ public sealed class KvMachine
         return outcome;
     }
 
-    /// <summary>Answers from the state as it is.</summary>
-    /// <param name="logTime">Log time as the reader reckons it now: what remains of leases depends on it.</param>
-    /// <param name="room">Bounds the replies to data commands; see <see cref="KvReading"/>.</param>
+    /// <summary>Answers a query from the current state.</summary>
+    /// <param name="logTime">The estimated current log time, used for the remaining time of leases.</param>
+    /// <param name="room">Limits the replies to data commands; see <see cref="KvReading"/>.</param>
     public IAnswer Answer(IQuestion question, TimeSpan logTime, IReplyRoom? room = null)
     {
         var now = logTime > Mark.LogTime ? logTime : Mark.LogTime;
@@ -92,7 +93,7 @@ public sealed class KvMachine
         return new Replies(ImmutableCollectionsMarshal.AsImmutableArray(replies));
     }
 
-    /// <summary>The replies of the first commands, as many as fit.</summary>
+    /// <summary>Runs read commands in order, for as long as their replies fit in the budget.</summary>
     private Replies Run(ImmutableArray<Request> requests, IReplyRoom room)
     {
         var replies = new Reply[requests.Length];

@@ -14,33 +14,29 @@ public static class KvProtocol
     /// <summary>Represents a log entry that the key-value state machine applies.</summary>
     public interface IEntry;
 
-    /// <summary>A question that changes nothing and needs no entry.</summary>
+    /// <summary>A read-only query, which needs no log entry.</summary>
     public interface IQuestion;
 
-    /// <summary>Data commands that only look.</summary>
+    /// <summary>Read-only data commands.</summary>
     public sealed record UserReads(ImmutableArray<Request> Requests) : IQuestion;
 
-    /// <summary>
-    /// Data commands that happen together: nothing comes between them, and one that is refused does not undo the
-    /// others.
-    /// </summary>
+    /// <summary>Data commands that run without interleaving. A failed command does not undo the others.</summary>
     public sealed record UserCommands(ImmutableArray<Request> Requests) : IEntry;
 
     /// <summary>
-    /// Removes keys in their order, from one on, as many as the bounds allow: one part of a FLUSHALL. The one reply is
-    /// the key to go on with, or nil when none is left. The bounds count rows and bytes of rows, and may be exceeded by
-    /// what belongs to the last row.
+    /// One step of a FLUSHALL, which removes keys in order from <c>From</c>. The reply is the key to resume at, or nil
+    /// when done. The row and byte limits may be exceeded by rows tied to the last row.
     /// </summary>
     public sealed record ClearKeys(ReadOnlyMemory<byte> From, ulong Rows, ulong Bytes) : IEntry;
 
-    /// <summary>What came of data commands, one reply for each, in order.</summary>
+    /// <summary>The replies to data commands, one per command, in order.</summary>
     public sealed record Replies(ImmutableArray<Reply> Values) : IAnswer;
 
-    /// <summary>What came of an entry.</summary>
-    /// <param name="Published">What is to be said to subscribers.</param>
+    /// <summary>The result of applying an entry.</summary>
+    /// <param name="Published">The messages for subscribers.</param>
     public sealed record Outcome(IAnswer Answer, ImmutableArray<Publication> Published)
     {
-        /// <summary>Of data commands; of anything else none.</summary>
+        /// <summary>The replies to data commands; empty for other entries.</summary>
         public ImmutableArray<Reply> Replies => Answer is Replies x ? x.Values : [];
     }
 }

@@ -4,9 +4,11 @@ using static Eos.Kv.KvProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>A question on its way to the machine. Its fate is told once, on any thread.</summary>
-/// <param name="room">How much may be answered to data commands: then the first of them get a reply, as many as
-///     fit. Null: all get one, bounded as those to an entry are.</param>
+/// <summary>A pending query to the state machine. The callback runs once, on any thread.</summary>
+/// <param name="room">
+/// The budget for replies to data commands; only the first commands that fit get a reply. If null, all get one, limited
+/// as for an entry.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvReading(IQuestion question, Action<KvFate> told, IReplyRoom? room = null) : IReading
 {

@@ -4,13 +4,11 @@ using static Eos.Kv.KvProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>
-/// An entry on its way into the log: its bytes are made once, here. Its fate is told once, on any thread.
-/// </summary>
+/// <summary>An entry submitted to the log, encoded once. The callback runs once, on any thread.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvSubmission(IEntry entry, Action<KvFate> told) : ISubmission
 {
-    /// <summary>The entry as it is; the member that took it applies this instead of reading the bytes again.</summary>
+    /// <summary>The original entry, which the proposing member applies instead of decoding the bytes.</summary>
     public IEntry Asked => entry;
 
     public ReadOnlyMemory<byte> Entry { get; } = KvWire.Encode(entry);

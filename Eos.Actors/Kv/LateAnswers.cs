@@ -6,18 +6,17 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Answers to applied entries. While the state's file is behind they are given late, in order: whoever waits for them
-/// then writes less, and the file catches up. Entries about leases are answered at once, so that a node keeps its
-/// session however slow its disk is.
+/// Applies backpressure by delaying responses, in order, while the state file's writes lag behind. Lease entries are
+/// answered at once, so that a node keeps its session however slow its disk is.
 /// </summary>
 internal sealed class LateAnswers
 {
-    /// <summary>Less than the time after which clients ask again (`eos.journal.client.timeout`).</summary>
+    /// <summary>The delay; shorter than the clients' retry timeout, <c>eos.journal.client.timeout</c>.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(500);
 
     private readonly Queue<(long AppliedAt, ISubmission Submission, Outcome Outcome)> _late = [];
 
-    /// <summary>How long until the next must be given; null: there is none.</summary>
+    /// <summary>The time until the next response is due, or null if none is queued.</summary>
     public TimeSpan? Due
     {
         get
@@ -38,7 +37,7 @@ internal sealed class LateAnswers
             _late.Enqueue((Stopwatch.GetTimestamp(), submission, outcome));
     }
 
-    /// <summary>Gives those that have waited long enough, or all.</summary>
+    /// <summary>Sends the responses that are due, or all responses.</summary>
     public void GiveDue(bool all)
     {
         while (_late.Count > 0 && (all || Due == TimeSpan.Zero))

@@ -1,11 +1,11 @@
 namespace Eos.Kv;
 
-/// <summary>What the reply to a command of an entry may take in memory, told before it runs.</summary>
+/// <summary>Estimates the memory that a command's reply needs, before the command runs.</summary>
 internal static class Yields
 {
     private const long Value = KvLimits.MaxValue + 256;
 
-    /// <summary>Reads whose reply is one value at most.</summary>
+    /// <summary>The read commands whose reply holds at most one value.</summary>
     private static readonly HashSet<string> Single = new(StringComparer.Ordinal)
     {
         "get",
@@ -26,7 +26,7 @@ internal static class Yields
         "clock-get",
     };
 
-    /// <summary>Writes whose reply is more than a word or a number.</summary>
+    /// <summary>The write commands whose reply is more than a status or a number.</summary>
     private static readonly HashSet<string> Giving = new(StringComparer.Ordinal)
     {
         "deque-pop-front",
@@ -35,7 +35,7 @@ internal static class Yields
         "lease-acquire",
     };
 
-    /// <summary>At most so much; 0: next to nothing.</summary>
+    /// <summary>Returns the max size of the reply in bytes, or 0 if the size is negligible.</summary>
     public static long EstimateReply(string name, Access access) =>
         access == Access.Write
             ? Giving.Contains(name)

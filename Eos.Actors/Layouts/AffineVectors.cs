@@ -4,14 +4,12 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Eos.Layouts;
 
-/// <summary>
-/// GFNI multiplies a byte by a matrix of 8 x 8 bits. Such a matrix stands for any coefficient in any field of 256.
-/// </summary>
+/// <summary>Builds the 8 x 8 bit matrices with which GFNI multiplies by a coefficient of any GF(2^8).</summary>
 internal static class AffineTable
 {
     public const int Size = 8;
 
-    /// <summary>Bit i of the result is the parity of the data and byte 7 - i of the table.</summary>
+    /// <summary>Writes a coefficient's matrix. Bit i of a product is the parity of (data AND table[7 - i]).</summary>
     public static void Write(byte coefficient, Span<byte> table)
     {
         table[..Size].Clear();
@@ -24,7 +22,7 @@ internal static class AffineTable
     }
 }
 
-/// <summary>GFNI with AVX2.</summary>
+/// <summary>Multiplies vectors using GFNI with AVX2.</summary>
 internal readonly unsafe struct AffineVectors256 : IFieldVectors<Vector256<byte>>
 {
     public static bool IsSupported => Gfni.V256.IsSupported && Avx2.IsSupported;
@@ -56,7 +54,7 @@ internal readonly unsafe struct AffineVectors256 : IFieldVectors<Vector256<byte>
     public static Vector256<byte> Xor(Vector256<byte> a, Vector256<byte> b) => a ^ b;
 }
 
-/// <summary>GFNI with AVX-512.</summary>
+/// <summary>Multiplies vectors using GFNI with AVX-512.</summary>
 internal readonly unsafe struct AffineVectors512 : IFieldVectors<Vector512<byte>>
 {
     public static bool IsSupported => Gfni.V512.IsSupported;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Eos.Layouts;
 
-/// <summary>Values that can be computed again. A full cache is emptied: few keys are in use at a time.</summary>
+/// <summary>Caches recomputable values. A full cache is cleared, since few keys are in use at a time.</summary>
 internal sealed class BoundedCache<TKey, TValue>(int capacity)
     where TKey : notnull
 {

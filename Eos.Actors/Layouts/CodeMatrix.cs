@@ -1,16 +1,14 @@
 namespace Eos.Layouts;
 
-/// <summary>
-/// The coefficients of an erasure code. A stripe is the sum of its row's coefficients times the inputs.
-/// </summary>
+/// <summary>Builds an erasure code's matrices. A row holds the input coefficients of one output stripe.</summary>
 internal static class CodeMatrix
 {
     /// <summary>
-    /// A row for each parity stripe, a column for each data stripe. Disks hold stripes made with it: it never changes.
+    /// Returns the matrix of parity rows and data columns. Stored stripes depend on it, so it must never change.
     /// </summary>
     /// <remarks>
-    /// A Cauchy matrix, 1 / (x + y), so that any stripes as many as the data can be solved for the others. Its columns
-    /// are scaled, which keeps that, to make the first row all ones: the first parity is the XOR of the data.
+    /// It is a Cauchy matrix, 1 / (x + y), so any <c>data</c> stripes can rebuild the others. Scaling the columns keeps
+    /// this property and makes the first row all ones, so the first parity is the XOR of the data.
     /// </remarks>
     public static byte[][] ForParity(int data, int parity)
     {
@@ -28,7 +26,7 @@ internal static class CodeMatrix
         return rows;
     }
 
-    /// <summary>A row for each missing stripe, a column for each present one.</summary>
+    /// <summary>Returns a matrix with a row per missing stripe and a column per present stripe.</summary>
     public static byte[][] ForRebuild(byte[][] parity, ReadOnlySpan<int> present, ReadOnlySpan<int> missing)
     {
         var presentFromData = new byte[present.Length][];
@@ -42,7 +40,7 @@ internal static class CodeMatrix
         return rows;
     }
 
-    /// <summary>How a stripe is made of the data; a data stripe is itself.</summary>
+    /// <summary>Returns the coefficients that compute a stripe from the data (a unit row for a data stripe).</summary>
     private static byte[] RowOf(byte[][] parity, int stripe)
     {
         var data = parity[0].Length;
@@ -62,7 +60,7 @@ internal static class CodeMatrix
         return product;
     }
 
-    /// <summary>Gauss-Jordan elimination; the matrix is used up.</summary>
+    /// <summary>Inverts a matrix by Gauss-Jordan elimination, overwriting the input.</summary>
     private static byte[][] Invert(byte[][] matrix)
     {
         var size = matrix.Length;

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Layouts;
 
 /// <summary>
-/// Systematic Reed-Solomon over GF(2^8): data stripes and parity stripes, of which any <see cref="Data"/> give back all
-/// others. Immutable and thread-safe.
+/// A systematic Reed-Solomon code over GF(2^8), in which any <see cref="Data"/> of the data and parity stripes can
+/// rebuild all others. Immutable and thread-safe.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ErasureCode
@@ -12,7 +12,7 @@ public sealed class ErasureCode
     private const int MaxStripes = 255;
     private const int CachedCodes = 64;
 
-    /// <summary>Coefficients kept for rebuilding, in bytes; a pattern of losses takes at most data x parity.</summary>
+    /// <summary>The cache size for rebuild coefficients, in bytes. A loss pattern needs up to data x parity.</summary>
     private const int CachedCoefficients = 64 << 10;
 
     private static readonly BoundedCache<(int Data, int Parity), ErasureCode> Codes = new(CachedCodes);
@@ -36,7 +36,7 @@ public sealed class ErasureCode
     public int Parity { get; }
     public int Total => Data + Parity;
 
-    /// <exception cref="ArgumentOutOfRangeException">One of them is below 1, or both together exceed 255.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">A count is below 1, or their sum exceeds 255.</exception>
     public static ErasureCode Create(int data, int parity)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(data, 1);
@@ -46,19 +46,19 @@ public sealed class ErasureCode
         return Codes.GetOrAdd((data, parity), code => new ErasureCode(code.Data, code.Parity));
     }
 
-    /// <summary>Writes the parity stripes, which are the last ones, from the data stripes.</summary>
-    /// <param name="stripes">All of one length, which may be any.</param>
+    /// <summary>Computes the parity stripes from the data stripes.</summary>
+    /// <param name="stripes">The data stripes followed by the parity stripes, all of the same length.</param>
     public void Encode(ReadOnlySpan<Memory<byte>> stripes)
     {
         CheckCount(stripes);
         Compute(_encoder, stripes, _allStripes);
     }
 
-    /// <summary>Writes the missing stripes, data or parity, from present ones.</summary>
-    /// <param name="stripes">Those that are neither present nor missing are not touched, and may be empty.</param>
+    /// <summary>Rebuilds the missing data or parity stripes from the present ones.</summary>
+    /// <param name="stripes">All stripes. Those neither present nor missing are not accessed and may be empty.</param>
     /// <param name="present">
-    /// Exactly <see cref="Data"/> indexes, in any order: the stripes to read. One data stripe is rebuilt fastest from
-    /// the other ones and the first parity stripe.
+    /// The indexes of exactly <see cref="Data"/> stripes to read, in any order. A single data stripe is rebuilt fastest
+    /// from the other data stripes and the first parity stripe.
     /// </param>
     /// <param name="missing">The indexes of the stripes to write.</param>
     public void Rebuild(ReadOnlySpan<Memory<byte>> stripes, ReadOnlySpan<int> present, ReadOnlySpan<int> missing)
@@ -104,7 +104,7 @@ public sealed class ErasureCode
         }
     }
 
-    /// <param name="order">The stripes that are read, then those that are written.</param>
+    /// <param name="order">The indexes of the input stripes, followed by those of the outputs.</param>
     private static unsafe void Compute(StripeProduct product, ReadOnlySpan<Memory<byte>> stripes, int[] order)
     {
         var length = stripes[order[0]].Length;
@@ -116,7 +116,7 @@ public sealed class ErasureCode
         PinAndCompute(product, stripes, order, 0, addresses);
     }
 
-    /// <summary>Pins a stripe a level: that costs less than a handle for each.</summary>
+    /// <summary>Pins one stripe per recursion level, which is cheaper than a handle for each.</summary>
     private static unsafe void PinAndCompute(
         StripeProduct product,
         ReadOnlySpan<Memory<byte>> stripes,

@@ -12,10 +12,10 @@ internal static class GaloisField
 
     public static byte Multiply(byte a, byte b) => Products[a * Size + b];
 
-    /// <summary>The factor times 0, 1, 2 … 255.</summary>
+    /// <summary>Returns the products of the factor with 0 through 255.</summary>
     public static ReadOnlySpan<byte> MultiplesOf(byte factor) => Products.AsSpan(factor * Size, Size);
 
-    /// <exception cref="DivideByZeroException">Zero has none.</exception>
+    /// <exception cref="DivideByZeroException">The value is zero.</exception>
     public static byte Inverse(byte value) =>
         value == 0 ? throw new DivideByZeroException() : (byte)MultiplesOf(value).IndexOf((byte)1);
 

@@ -1,16 +1,16 @@
 namespace Eos.Layouts;
 
-/// <summary>How a processor multiplies a vector of stripe bytes by a coefficient.</summary>
+/// <summary>Multiplies a vector of stripe bytes by a coefficient, using one SIMD instruction set.</summary>
 /// <remarks>
-/// Data and tables come in two parts, so that several rows share the first and neighbouring vectors the second.
+/// Data and tables are split in advance, so that rows share the data and adjacent vectors the tables.
 /// </remarks>
-/// <typeparam name="TVector">16, 32 or 64 bytes.</typeparam>
+/// <typeparam name="TVector">A vector of 16, 32 or 64 bytes.</typeparam>
 internal unsafe interface IFieldVectors<TVector>
     where TVector : unmanaged
 {
     static abstract bool IsSupported { get; }
 
-    /// <summary>Bytes of the table that stands for a coefficient.</summary>
+    /// <summary>The size of one coefficient's table, in bytes.</summary>
     static abstract int TableSize { get; }
 
     static abstract void WriteTable(byte coefficient, Span<byte> table);

@@ -1,6 +1,6 @@
 namespace Eos.Layouts;
 
-/// <summary>A byte at a time, on any processor: what the vectors are tested against.</summary>
+/// <summary>Multiplies byte by byte on any processor. Tests use it as the reference for the SIMD versions.</summary>
 internal sealed unsafe class PortableProduct(byte[][] matrix) : StripeProduct
 {
     public override void Compute(byte** stripes, int length)

@@ -5,9 +5,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Eos.Layouts;
 
-/// <summary>
-/// A byte shuffle looks up 16 values at once: the multiples of the lower four bits, and those of the upper four.
-/// </summary>
+/// <summary>Builds a coefficient's 16-entry shuffle tables: the products with the low and the high nibble.</summary>
 internal static class ShuffleTable
 {
     public const int HalfSize = 16;
@@ -25,7 +23,7 @@ internal static class ShuffleTable
     }
 }
 
-/// <summary>SSSE3, or NEON on Arm.</summary>
+/// <summary>Multiplies vectors using SSSE3 shuffles, or NEON on Arm.</summary>
 internal readonly unsafe struct ShuffleVectors128 : IFieldVectors<Vector128<byte>>
 {
     public static bool IsSupported => Ssse3.IsSupported || AdvSimd.Arm64.IsSupported;
@@ -57,7 +55,7 @@ internal readonly unsafe struct ShuffleVectors128 : IFieldVectors<Vector128<byte
     public static Vector128<byte> Xor(Vector128<byte> a, Vector128<byte> b) => a ^ b;
 }
 
-/// <summary>AVX2.</summary>
+/// <summary>Multiplies vectors using AVX2 shuffles.</summary>
 internal readonly unsafe struct ShuffleVectors256 : IFieldVectors<Vector256<byte>>
 {
     public static bool IsSupported => Avx2.IsSupported;
@@ -90,7 +88,7 @@ internal readonly unsafe struct ShuffleVectors256 : IFieldVectors<Vector256<byte
     public static Vector256<byte> Xor(Vector256<byte> a, Vector256<byte> b) => a ^ b;
 }
 
-/// <summary>AVX-512.</summary>
+/// <summary>Multiplies vectors using AVX-512 shuffles.</summary>
 internal readonly unsafe struct ShuffleVectors512 : IFieldVectors<Vector512<byte>>
 {
     public static bool IsSupported => Avx512BW.IsSupported;

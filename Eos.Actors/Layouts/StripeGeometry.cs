@@ -22,28 +22,27 @@ namespace Eos.Layouts;
 public readonly record struct StripeGeometry(int Data, long Size)
 {
     /// <summary>
-    /// The version of what is described here; it stands in the record of each stripe. A reader refuses those that it
-    /// does not know.
+    /// The version of this stripe format. It is stored in each stripe's record, and readers reject unknown versions.
     /// </summary>
     public const int Format = 1;
 
     /// <summary>
-    /// Bytes of a cell, of format 1 for ever. Large enough for disks, small enough for a processor's cache.
+    /// The cell size in bytes, fixed for format 1. It is large enough for disk I/O and small enough for a CPU cache.
     /// </summary>
     public const int CellSize = 64 << 10;
 
     public static StripeGeometry Of(LayoutId layout, ulong size) => new(layout.Needed, (long)size);
 
-    /// <summary>Bytes of the file in a whole group.</summary>
+    /// <summary>The number of file bytes in a full group.</summary>
     public long GroupSize => (long)Data * CellSize;
 
-    /// <summary>Bytes that lie on the disk of each stripe.</summary>
+    /// <summary>The stored length of each stripe, in bytes.</summary>
     public long StripeLength => Size / GroupSize * CellSize + CellOf(Size % GroupSize);
 
-    /// <summary>Bytes of each cell of a group with so many bytes of the file.</summary>
+    /// <summary>Returns the cell size of a group that holds the given number of file bytes.</summary>
     public int CellOf(long groupBytes) => (int)((groupBytes + Data - 1) / Data);
 
-    /// <summary>The group that has this byte of the file.</summary>
+    /// <summary>Returns the group that contains the given file offset.</summary>
     public StripeGroup GroupAt(long offset)
     {
         var number = offset / GroupSize;
@@ -52,8 +51,8 @@ public readonly record struct StripeGeometry(int Data, long Size)
         return new StripeGroup(start, (int)bytes, number * CellSize, CellOf(bytes));
     }
 
-    /// <summary>The data cells in a part of the stripes, in the order of the file and without padding.</summary>
-    /// <param name="at">Where the part begins: a multiple of <see cref="CellSize"/>.</param>
+    /// <summary>Returns the data cells in a range of the stripes, in file order and without padding.</summary>
+    /// <param name="at">The stripe offset of the range, a multiple of <see cref="CellSize"/>.</param>
     public IEnumerable<StripeCell> CellsIn(long at, int length)
     {
         for (var offset = 0; offset < length; )
@@ -70,16 +69,16 @@ public readonly record struct StripeGeometry(int Data, long Size)
     }
 }
 
-/// <summary>A piece of one stripe that is a piece of the file.</summary>
-/// <param name="Offset">From the beginning of the part that was asked for.</param>
+/// <summary>A contiguous part of a file within one stripe.</summary>
+/// <param name="Offset">The offset from the start of the requested range.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StripeCell(int Stripe, int Offset, int Length);
 
-/// <summary>One group of a file.</summary>
-/// <param name="Start">Its first byte in the file.</param>
-/// <param name="Length">Its bytes of the file.</param>
-/// <param name="At">Where its cells begin in the stripes.</param>
-/// <param name="Cell">Bytes of each cell. Data cell i has the bytes of the group from i * Cell on.</param>
+/// <summary>One group of an erasure-coded file, with one cell in each stripe.</summary>
+/// <param name="Start">The group's offset in the file.</param>
+/// <param name="Length">The number of file bytes in the group.</param>
+/// <param name="At">The offset of the group's cells in the stripes.</param>
+/// <param name="Cell">The cell size in bytes. Data cell i starts at byte i * Cell of the group.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StripeGroup(long Start, int Length, long At, int Cell)
 {

@@ -3,12 +3,12 @@ using System.Runtime.Intrinsics;
 namespace Eos.Layouts;
 
 /// <summary>
-/// A matrix times stripes: each output is the sum of its row's coefficients times the inputs. Immutable and
-/// thread-safe.
+/// Multiplies stripes by a matrix: each output is the sum of the inputs multiplied by its row's coefficients. Immutable
+/// and thread-safe.
 /// </summary>
 internal abstract unsafe class StripeProduct
 {
-    /// <summary>The fastest that this processor has.</summary>
+    /// <summary>Creates the fastest implementation that this processor supports.</summary>
     public static StripeProduct Create(byte[][] matrix)
     {
         if (AffineVectors512.IsSupported)
@@ -24,6 +24,6 @@ internal abstract unsafe class StripeProduct
         return new PortableProduct(matrix);
     }
 
-    /// <param name="stripes">Addresses of the inputs, then of the outputs, which overlap nothing.</param>
+    /// <param name="stripes">The addresses of the inputs, then of the outputs, which must not overlap.</param>
     public abstract void Compute(byte** stripes, int length);
 }

@@ -1,11 +1,11 @@
 namespace Eos.Layouts;
 
-/// <summary>Rows of a matrix in groups, each in one pass over the inputs.</summary>
+/// <summary>Multiplies with SIMD instructions, computing several matrix rows in each pass over the inputs.</summary>
 internal sealed unsafe class VectorProduct<TVector, TField> : StripeProduct
     where TVector : unmanaged
     where TField : IFieldVectors<TVector>
 {
-    /// <summary>Bytes of each stripe that all passes work on before they move on: the cache keeps the inputs.</summary>
+    /// <summary>The bytes per stripe that all passes process together, so that the inputs stay cached.</summary>
     private const int PieceSize = 8 << 10;
 
     private readonly VectorRows<TVector, TField>[] _passes;

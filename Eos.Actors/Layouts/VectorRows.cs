@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Eos.Layouts;
 
-/// <summary>Up to four rows of a matrix, computed in one pass over the inputs.</summary>
+/// <summary>Computes up to four rows of a matrix in one pass over the inputs.</summary>
 /// <remarks>
-/// Each number of rows has its own method, because only sums with names stay in registers. Those methods skip the tiers
-/// of the compiler: one call may last long.
+/// Each row count has its own method, because only sums in named locals stay in registers. These methods bypass tiered
+/// compilation, because a single call may run for a long time.
 /// </remarks>
 internal sealed unsafe class VectorRows<TVector, TField>
     where TVector : unmanaged
@@ -17,10 +17,10 @@ internal sealed unsafe class VectorRows<TVector, TField>
     private readonly int _rows;
     private readonly int _inputs;
 
-    /// <summary>The coefficients of the first row are all one: it needs no multiplication.</summary>
+    /// <summary>Whether the first row's coefficients are all 1, so that it needs no multiplication.</summary>
     private readonly bool _beginsWithXor;
 
-    /// <summary>In the order of use: those of all rows for the first input, for the second …</summary>
+    /// <summary>The coefficient tables in order of use: by input, then by row.</summary>
     private readonly byte[] _tables;
 
     public VectorRows(int firstRow, byte[][] rows)
@@ -34,11 +34,11 @@ internal sealed unsafe class VectorRows<TVector, TField>
             TField.WriteTable(rows[i % _rows][i / _rows], _tables.AsSpan(i * TField.TableSize));
     }
 
-    /// <summary>Bytes of a stripe that are computed at once.</summary>
+    /// <summary>The number of bytes per stripe that one loop iteration computes.</summary>
     public static int Step => 2 * sizeof(TVector);
 
-    /// <summary>Computes a piece of the outputs. The last step ends with the stripes, and may begin earlier.</summary>
-    /// <param name="length">Of the stripes, at least a step.</param>
+    /// <summary>Computes a range of the outputs. A stripe's last step may overlap the previous one.</summary>
+    /// <param name="length">The stripe length, at least <see cref="Step"/>.</param>
     public void Compute(byte** stripes, nint start, nint end, nint length)
     {
         fixed (byte* tables = _tables)
@@ -177,7 +177,7 @@ internal sealed unsafe class VectorRows<TVector, TField>
         }
     }
 
-    /// <summary>Two neighbouring vectors of an input, ready to be multiplied.</summary>
+    /// <summary>Two adjacent vectors of an input, prepared for multiplication.</summary>
     [method: MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly struct Data(byte* address)
     {
@@ -187,7 +187,7 @@ internal sealed unsafe class VectorRows<TVector, TField>
         public readonly TVector High2 = TField.HighPart(((TVector*)address)[1]);
     }
 
-    /// <summary>Two neighbouring vectors of an output.</summary>
+    /// <summary>Accumulates two adjacent vectors of an output.</summary>
     private struct Sum
     {
         private TVector _first;

@@ -7,19 +7,19 @@ using static Eos.Logs.LogProtocol;
 namespace Eos.Logs;
 
 /// <summary>
-/// Keeps the last lines of this node's log, and says or sets how much is logged. What it does not keep is written all
-/// the same. Path: `/user/log`.
+/// Buffers this node's latest log lines, and gets or sets the log level. Lines that are not buffered are still written
+/// to the log. Path: <c>/user/log</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogActor : ReceiveActor
 {
-    /// <summary>Characters of an answer.</summary>
+    /// <summary>The max number of characters in a response.</summary>
     private const int Room = 200_000;
 
     private LogState _state;
 
-    /// <param name="place">`host:port` of the node.</param>
-    /// <param name="name">What it is called; may be empty.</param>
+    /// <param name="place">The node's <c>host:port</c>.</param>
+    /// <param name="name">The node's name, which may be empty.</param>
     public LogActor(string place, string name, IReadOnlySet<string> roles, LogSettings settings, IClock clock)
     {
         _state = LogState.Create(ToSeverity(LogLevels.AtStart(Context.System)));
@@ -89,7 +89,7 @@ public sealed class LogActor : ReceiveActor
             _ => Severity.Error,
         };
 
-    /// <summary>The engine knows fewer: everything above an error is one.</summary>
+    /// <summary>Maps a severity to one of Akka's levels, which end at Error.</summary>
     private static LogLevel LevelOf(Severity severity) =>
         severity switch
         {

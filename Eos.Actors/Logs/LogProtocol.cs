@@ -5,41 +5,39 @@ using Eos.Kernel;
 namespace Eos.Logs;
 
 /// <summary>
-/// What a gateway and the log of each node say to each other. A gateway asks all nodes; each knows whether it is meant.
-/// Nothing is repeated: who does not answer in time is left out.
+/// Defines the messages between a gateway and the log actors. The gateway queries all nodes, and each checks whether it
+/// is addressed. There are no retries: a node that does not reply in time is omitted.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogProtocol
 {
-    /// <summary>The actor's name below `/user` on every node.</summary>
+    /// <summary>The name of the log actor under <c>/user</c> on every node.</summary>
     public const string Name = "log";
 
     /// <summary>
-    /// To which nodes it goes: `*`; `.` for that of who asks; `host:port`; a node's name; EOS's `/eos/host:port/fst` or
-    /// `…/mgm`. Answered by each of them with <see cref="Level"/>.
+    /// A request to the nodes that <c>Node</c> selects: <c>*</c> for all, <c>.</c> for the sender's node,
+    /// <c>host:port</c>, a node name, or EOS's <c>/eos/host:port/fst</c> or <c>…/mgm</c>.
     /// </summary>
     public interface IQuestion
     {
         string Node { get; }
     }
 
-    /// <param name="Severity">From now on what is less grave is not logged.</param>
-    /// <param name="Ignored">Sources that are not kept in memory: words with commas between.</param>
+    /// <param name="Severity">The min severity to log from now on.</param>
+    /// <param name="Ignored">Comma-separated substrings of the sources whose lines are not buffered.</param>
     public sealed record SetLevel(string Node, Severity Severity, string Ignored) : IQuestion;
 
     public sealed record AskLevel(string Node) : IQuestion;
 
-    /// <summary>
-    /// Lines of the last seconds, at least so grave, with a word in them. Answered <see cref="Lines"/>.
-    /// </summary>
+    /// <summary>Requests recent <see cref="Lines"/> that have a min severity and contain a given text.</summary>
     public sealed record Read(string Node, TimeSpan Age, Severity Least, string Word) : IQuestion;
 
-    /// <param name="Node">`host:port`.</param>
-    /// <param name="Name">What the node is called; may be empty.</param>
+    /// <param name="Node">The node's <c>host:port</c>.</param>
+    /// <param name="Name">The node's name, which may be empty.</param>
     public sealed record Level(string Node, string Name, Severity Severity) : INodeReply;
 
     public sealed record Lines(string Node, ImmutableArray<LogLine> Found) : INodeReply;
 
-    /// <summary>Another node is meant.</summary>
+    /// <summary>Indicates that the request does not address this node.</summary>
     public sealed record NotMeant(string Node) : INodeReply;
 }

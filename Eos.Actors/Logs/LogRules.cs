@@ -3,14 +3,14 @@ using Eos.Remoting;
 
 namespace Eos.Logs;
 
-/// <summary>Which node a question is meant for, and which lines say nothing. Pure.</summary>
+/// <summary>Decides which nodes a log request addresses, and which log lines are noise. Pure.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogRules
 {
     /// <summary>
-    /// What the engine tells too loudly: that a client has left, as an error with a stack; that a connection is over,
-    /// after the warning that says with whom; a line for each shard that starts or stops; and two for each heartbeat
-    /// to a member of the group that is dead.
+    /// Checks whether a line is Akka noise: a client disconnect logged as an error with a stack trace, a closed
+    /// connection that an earlier warning has reported, a shard start or stop, or the two lines for each heartbeat to a
+    /// dead Raft member.
     /// </summary>
     public static bool IsNoise(string source, string text) =>
         source.Contains($"%40{TlsTransport.ClientPrefix}", StringComparison.Ordinal)
@@ -24,7 +24,7 @@ public static class LogRules
             && text.EndsWith("] released.", StringComparison.Ordinal)
         );
 
-    /// <param name="isHere">Who asks is on this node.</param>
+    /// <param name="isHere">Whether the sender is on this node.</param>
     public static bool IsMeant(string wanted, string place, string name, IReadOnlySet<string> roles, bool isHere)
     {
         if (wanted == ".")

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Logs;
 
-/// <summary>Settings of the log of a node: `eos.log` in eos.reference.conf.</summary>
+/// <summary>Holds a node's log settings: <c>eos.log</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogSettings
 {
@@ -20,11 +20,9 @@ public sealed record LogSettings
 
     public static LogSettings From(Settings s) => new(s.Int("lines"), s.Text("level"));
 
-    /// <summary>The last lines that are kept in memory.</summary>
+    /// <summary>The number of recent lines to keep in memory.</summary>
     public int Lines { get; }
 
-    /// <summary>
-    /// From which level on is logged after the start, by the engine's word; empty: from the engine's own level on.
-    /// </summary>
+    /// <summary>The Akka name of the log level at startup, or empty to use Akka's own level.</summary>
     public string Level { get; }
 }

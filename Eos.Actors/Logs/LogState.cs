@@ -5,23 +5,23 @@ using Eos.Kernel;
 namespace Eos.Logs;
 
 /// <summary>One line of a node's log.</summary>
-/// <param name="Source">Path of the actor, or the name of what else said it.</param>
+/// <param name="Source">The path of the actor, or the name of the component, that logged the line.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogLine(Instant At, Severity Severity, string Source, string Text)
 {
-    /// <summary>Longest text that is kept, in characters.</summary>
+    /// <summary>The max length of a buffered line's text, in characters.</summary>
     public const int Longest = 1_000;
 }
 
-/// <summary>The last lines of a node's log, and which sources it does not keep. Immutable.</summary>
+/// <summary>Holds the latest lines of a node's log and the list of ignored sources. Immutable.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogState(ImmutableQueue<LogLine> Lines, int Count, Severity Level, ImmutableArray<string> Ignored)
 {
     public static LogState Create(Severity level) => new([], 0, level, []);
 
     /// <summary>
-    /// One line more; the oldest ones go when there are too many. A source that has one of the ignored words in it says
-    /// nothing.
+    /// Adds a line and drops the oldest lines beyond the limit. Skips the line if its source contains one of the
+    /// ignored strings.
     /// </summary>
     public LogState Add(LogLine line, int keep)
     {
@@ -35,8 +35,8 @@ public sealed record LogState(ImmutableQueue<LogLine> Lines, int Count, Severity
     }
 
     /// <summary>
-    /// The last lines since a moment that are at least so grave and have a word in source or text, no more characters
-    /// than fit: the oldest ones go.
+    /// Returns the lines since a given time that have at least the given severity and contain <c>word</c> in their
+    /// source or text. Omits the oldest lines if the result would exceed <c>room</c> characters.
     /// </summary>
     public ImmutableArray<LogLine> Find(Instant since, Severity least, string word, int room)
     {

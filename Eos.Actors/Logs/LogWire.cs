@@ -5,7 +5,7 @@ using static Eos.Logs.LogProtocol;
 
 namespace Eos.Logs;
 
-/// <summary>The bytes of questions about logs and their answers.</summary>
+/// <summary>Defines the wire format of log requests and responses.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogWire
 {

@@ -5,9 +5,9 @@ using Akka.Event;
 namespace Eos.Logs;
 
 /// <summary>
-/// Writes the log to standard output, from a level on that may change while the node runs. The engine's own level can't
-/// change: every actor keeps the one that it was made with. So the engine's stays at DEBUG, and each listener takes
-/// from the event stream what it wants.
+/// Writes the log to standard output, with a min level that can change at run time. Akka's own level cannot change,
+/// because every actor keeps the level that it was created with. So Akka's level stays at DEBUG, and each listener
+/// subscribes only to the levels that it needs.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeLogger : DefaultLogger
@@ -25,7 +25,7 @@ public sealed class NodeLogger : DefaultLogger
                 LogLevels.Listen(Context.System.EventStream, Self, _least);
                 return true;
             case LogEvent e when e.LogLevel() < _least:
-                // the engine subscribes loggers to everything from its own level on
+                // Akka subscribes loggers to all levels from its own upward, so narrow the subscription again.
                 LogLevels.Listen(Context.System.EventStream, Self, _least);
                 return true;
             case LogEvent e
@@ -43,7 +43,7 @@ public sealed class NodeLogger : DefaultLogger
     }
 }
 
-/// <summary>From which level on a node logs.</summary>
+/// <summary>Reads and applies a node's min log level.</summary>
 internal static class LogLevels
 {
     private static readonly LogLevel[] All =
@@ -54,7 +54,7 @@ internal static class LogLevels
         LogLevel.ErrorLevel,
     ];
 
-    /// <summary>Published on the event stream.</summary>
+    /// <summary>Published on the event stream when the log level changes.</summary>
     public sealed record Changed(LogLevel Least);
 
     public static LogLevel AtStart(ActorSystem system) =>
@@ -62,7 +62,7 @@ internal static class LogLevels
             ? Logging.LogLevelFor(level)
             : system.EventStream.LogLevel;
 
-    /// <summary>Has the event stream send that listener the lines from a level on, and no others.</summary>
+    /// <summary>Subscribes the listener to the given level and higher ones, and to no others.</summary>
     public static void Listen(EventStream stream, IActorRef listener, LogLevel least)
     {
         foreach (var level in All)

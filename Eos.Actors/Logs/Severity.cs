@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Logs;
 
-/// <summary>How grave a line of the log is, in syslog's words, which are EOS's. Larger is graver.</summary>
+/// <summary>The severity of a log line. EOS uses syslog's levels; here, larger values are more severe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Severity
 {
@@ -17,7 +17,7 @@ public enum Severity
     Emergency = 7,
 }
 
-/// <summary>The words.</summary>
+/// <summary>Converts severities to and from their names.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Severities
 {
@@ -25,11 +25,11 @@ public static class Severities
 
     public static string Word(this Severity severity) => Names[(int)severity];
 
-    /// <summary>Null: no such word.</summary>
+    /// <summary>Returns the severity with the given name, or null if the name is unknown.</summary>
     public static Severity? Parse(string word) =>
         Array.IndexOf(Names, word == "error" ? "err" : word) is var index and >= 0 ? (Severity)index : null;
 
-    /// <summary>What a wrong word is refused with.</summary>
+    /// <summary>Returns the error for an unknown severity name.</summary>
     public static Refusal Unknown(string word) =>
         new(Errno.Invalid, $"'{word}' is no log level: {string.Join(' ', Names)}");
 }

@@ -10,8 +10,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Master;
 
 /// <summary>
-/// Takes a node into the cluster: begins its session, then does what <see cref="FormationRules"/> say. Path:
-/// `/user/formation`. One request of its own is under way at a time.
+/// Joins this node to the cluster: starts its session, then runs the effects of <see cref="FormationRules"/>. At most
+/// one request is in flight at a time. Path: <c>/user/formation</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterFormation : ReceiveActor, IWithTimers
@@ -20,10 +20,9 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     private const string SeedLease = "cluster-seed";
 
     /// <summary>
-    /// A node whose questions a living member does not answer for so long begins again. The engine may keep a
-    /// connection
-    /// at whose other end nobody reads any more, when that was made while its user there ended; only a new incarnation
-    /// gets another one.
+    /// The time after which a node restarts if a live member does not reply to its probes. Akka may keep a connection
+    /// that the peer no longer reads, if it was opened while the peer's reader was stopping. Only a new incarnation
+    /// gets a new connection.
     /// </summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
 
@@ -39,8 +38,8 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     private TimeSpan _awaitedSince;
     private int _shards;
 
-    /// <param name="name">Of the node, for people.</param>
-    /// <param name="formed">Called once, with the cluster's shards, when others count the node as a member.</param>
+    /// <param name="name">The node's display name.</param>
+    /// <param name="formed">Called once with the cluster's shard count, when the node has become a member.</param>
     public ClusterFormation(string name, FormationSettings settings, Action<int> formed)
     {
         _settings = settings;
@@ -76,8 +75,8 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
     /// <summary>
-    /// A node that ends in good order gives its session back when everything else has ended: the next one at its place
-    /// need not wait.
+    /// Registers a task that releases the session at the end of a graceful shutdown, so that the next incarnation at
+    /// this address need not wait for it to expire.
     /// </summary>
     private static void Farewell(ActorSystem system, KvGroup group) =>
         CoordinatedShutdown
@@ -134,8 +133,8 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// What the looks up to now have shown; and the question for the next one goes out to all members, and to whoever
-    /// the engine does not hear.
+    /// Returns the results of the probes so far, and sends the next probe to all live members and to the nodes that
+    /// Akka reports as unreachable.
     /// </summary>
     private LinksSeen See(ClusterRoll roll, ImmutableHashSet<Incarnation> living)
     {
@@ -188,7 +187,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
             );
     }
 
-    /// <summary>True when an answer follows.</summary>
+    /// <summary>Runs an effect, and returns true if a response will follow.</summary>
     private bool Perform(FormationEffect effect)
     {
         switch (effect)
@@ -263,8 +262,8 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
         _group.Client.DoAsync(entry, _settings.Patience).PipeTo(Self, success: read);
 
     /// <summary>
-    /// As a downed node ends, since leaving would take the consent of members that it may not hear: the next
-    /// incarnation begins again.
+    /// Ends this incarnation by downing the node, because a graceful leave needs the consent of members that may be
+    /// unreachable. The next incarnation joins again.
     /// </summary>
     private void End(string why)
     {

@@ -7,12 +7,11 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Master;
 
 /// <summary>
-/// What stands in the group about nodes and roles, read one after the other: the configuration first, so that every
-/// member on its roll whose session is missing has lost it.
+/// The metadata store's view of nodes and roles. The configuration is read before the sessions, so a listed member
+/// whose session is missing has lost it.
 /// </summary>
-/// <param name="Sessions">The node sessions, also such as are over and not yet swept away.</param>
-/// <param name="Role">Who has the lease `master`; null when nobody has, or the session of whoever has it is
-///     over.</param>
+/// <param name="Sessions">The node sessions, including expired ones whose rows still exist.</param>
+/// <param name="Role">The <c>master</c> lease, or null if it is free or its holder's session has expired.</param>
 /// <param name="Values">The whole configuration.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPicture(
@@ -22,7 +21,7 @@ public sealed record ClusterPicture(
     LeaseRow? Role
 )
 {
-    /// <summary>Pictures are taken several times a second, and there may be the rows of many disks.</summary>
+    /// <summary>Caches parsed member lists, since polls are frequent and the configuration may be large.</summary>
     private static readonly ConditionalWeakTable<object, ClusterRoll> Rolls = [];
 
     public ClusterRoll Roll =>
@@ -31,11 +30,11 @@ public sealed record ClusterPicture(
             Version = Version,
         };
 
-    /// <summary>Those whose session holds.</summary>
+    /// <summary>The nodes that have a valid session.</summary>
     public ImmutableHashSet<Incarnation> Living => [.. DowningRules.Holding(Sessions).Keys];
 }
 
-/// <summary>Takes such pictures, by linearizable reads. One at a time.</summary>
+/// <summary>Reads a <see cref="ClusterPicture"/> with linearizable reads. Calls must not overlap.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterLook(KvClient client)
 {
@@ -45,7 +44,7 @@ public sealed class ClusterLook(KvClient client)
     >(StringComparer.Ordinal);
     private ConfigurationRead _last = new(0, Nothing);
 
-    /// <summary>Null when the group does not answer in time.</summary>
+    /// <summary>Returns the current state, or null if the metadata store does not respond in time.</summary>
     public async Task<ClusterPicture?> TakeAsync(TimeSpan within)
     {
         // One round trip is enough if the configuration is unchanged, because an earlier read has returned it.

@@ -4,10 +4,10 @@ using System.Globalization;
 
 namespace Eos.Master;
 
-/// <summary>A member of the cluster as it enrolled.</summary>
-/// <param name="Cluster">The cluster that it is in.</param>
-/// <param name="Roles">Separated by commas.</param>
-/// <param name="Name">Of the node, for people.</param>
+/// <summary>The registration of a cluster member.</summary>
+/// <param name="Cluster">The id of the member's cluster.</param>
+/// <param name="Roles">The node's roles, separated by commas.</param>
+/// <param name="Name">The node's display name.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, string Name)
 {
@@ -16,7 +16,7 @@ public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, st
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Node.Uid} {Cluster} {Roles} {Name}");
 
-    /// <summary>Null when the text is not one of ours.</summary>
+    /// <summary>Parses a stored registration, or returns null if the text is malformed.</summary>
     public static Enrolment? Parse(string place, string text)
     {
         var part = text.Split(' ', 4);
@@ -30,13 +30,13 @@ public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, st
 }
 
 /// <summary>
-/// The part of the configuration that says which cluster there is and who is in it: `cluster.founded` is the cluster's
-/// number, `cluster.member.host:port` a member, `cluster.cut.host:port` whom that node does not hear,
-/// `cluster.leaves.host:port` that it goes because of that. A member enrols once it is up, and only into the cluster
-/// that stands here; so whoever founds another has seen all members of the one before.
+/// The cluster's member list, stored in the configuration. <c>cluster.founded</c> is the cluster id,
+/// <c>cluster.member.host:port</c> registers a member, <c>cluster.cut.host:port</c> lists the nodes that it cannot
+/// reach, and <c>cluster.leaves.host:port</c> marks it as leaving for that reason. A node registers once it is up, and
+/// only in the recorded cluster, so the founder of a new cluster has seen all members of the previous one.
 /// </summary>
-/// <param name="Version">Of the whole configuration.</param>
-/// <param name="Cluster">Token of the lease under which it was founded; 0: there was never one.</param>
+/// <param name="Version">The version of the whole configuration.</param>
+/// <param name="Cluster">The token of the founder's lease, or 0 if no cluster was ever founded.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDictionary<string, Enrolment> Members)
 {
@@ -47,7 +47,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
     private const string CutKey = Prefix + "cut.";
     private const string LeavesKey = Prefix + "leaves.";
 
-    /// <summary>The default of versions that do not write the number down.</summary>
+    /// <summary>The default shard count of the releases that do not store it.</summary>
     private const int UnwrittenShards = 256;
 
     public static readonly ClusterRoll Empty = new(
@@ -56,13 +56,13 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
         ImmutableSortedDictionary.Create<string, Enrolment>(StringComparer.Ordinal)
     );
 
-    /// <summary>Shards of directories. Members that differed in this would wake one directory on two nodes.</summary>
+    /// <summary>The number of directory shards. If members disagreed, a directory could run on two nodes.</summary>
     public int Shards { get; init; } = UnwrittenShards;
 
-    /// <summary>Who does not hear whom, as each wrote it.</summary>
+    /// <summary>The broken links that the nodes have reported.</summary>
     public ImmutableArray<Cut> Cuts { get; init; } = [];
 
-    /// <summary>Who goes because it and another do not hear each other.</summary>
+    /// <summary>The nodes that are leaving because of a broken link.</summary>
     public ImmutableHashSet<Incarnation> Leavers { get; init; } = [];
 
     public static ClusterRoll FromValues(ulong version, ImmutableSortedDictionary<string, string> values)
@@ -103,14 +103,14 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
         };
     }
 
-    /// <summary>The members that live: those whose node session holds.</summary>
+    /// <summary>Returns the members that have a valid session.</summary>
     public ImmutableArray<Enrolment> Living(IReadOnlySet<Incarnation> sessions) =>
         [.. Members.Values.Where(m => m.Cluster == Cluster && sessions.Contains(m.Node))];
 
     public bool Has(Incarnation node) =>
         Members.TryGetValue(node.Place, out var member) && member.Node == node && member.Cluster == Cluster;
 
-    /// <summary>What the founder writes: the number, the shards, itself, and nobody else.</summary>
+    /// <summary>Returns the changes that record a new cluster: its id, its shard count and its only member.</summary>
     public ImmutableSortedDictionary<string, string?> Founded(Enrolment founder, int shards) =>
         Changes(
             Members
@@ -124,7 +124,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
                 .Append(KeyValuePair.Create(MemberKey + founder.Node.Place, (string?)founder.ToString()))
         );
 
-    /// <summary>What a new member writes: itself; those that live no more are struck off.</summary>
+    /// <summary>Returns the changes that register a member and remove the members without a session.</summary>
     public ImmutableSortedDictionary<string, string?> Enrolled(Enrolment member, IReadOnlySet<Incarnation> sessions) =>
         Changes(
             Members
@@ -134,17 +134,17 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
                 .Append(KeyValuePair.Create(MemberKey + member.Node.Place, (string?)member.ToString()))
         );
 
-    /// <summary>What a node writes that does not hear these others, or hears all again.</summary>
+    /// <summary>Returns the change that records which nodes a node cannot reach, or clears the record.</summary>
     public static ImmutableSortedDictionary<string, string?> Unheard(
         Incarnation node,
         IReadOnlyCollection<Incarnation> silent
     ) => Changes([KeyValuePair.Create(CutKey + node.Place, silent.Count == 0 ? null : Cut.Text(node, silent))]);
 
-    /// <summary>What a member writes that goes.</summary>
+    /// <summary>Returns the change that marks a member as leaving.</summary>
     public static ImmutableSortedDictionary<string, string?> Leaves(Incarnation node) =>
         Changes([KeyValuePair.Create(LeavesKey + node.Place, (string?)node.ToString())]);
 
-    /// <summary>What was written of cuts by such nodes is struck off.</summary>
+    /// <summary>Returns the changes that delete the broken-link and leaving records of the matching nodes.</summary>
     private IEnumerable<KeyValuePair<string, string?>> Struck(Func<Incarnation, bool> by) =>
         Cuts.Select(cut => cut.From)
             .Where(by)

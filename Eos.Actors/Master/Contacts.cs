@@ -4,10 +4,10 @@ using System.ComponentModel;
 namespace Eos.Master;
 
 /// <summary>
-/// Which other nodes answer this one. Each is asked at every look, and silence is counted in looks: a node that stood
-/// still itself must not think that all others were silent. Pure.
+/// Tracks which nodes reply to the probe that this node sends at every poll. Silence is measured in polls, not in time,
+/// so that a node that was paused does not consider all others unreachable. Pure.
 /// </summary>
-/// <param name="Places">Who is asked: how many looks in a row had no answer, and whether there ever was one.</param>
+/// <param name="Places">By address, the unanswered probes in a row and whether the node ever replied.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Contacts(ImmutableSortedDictionary<string, (int Unanswered, bool HasAnswered)> Places)
 {
@@ -15,7 +15,7 @@ public sealed record Contacts(ImmutableSortedDictionary<string, (int Unanswered,
         ImmutableSortedDictionary.Create<string, (int, bool)>(StringComparer.Ordinal)
     );
 
-    /// <summary>These are asked now, and no others any more.</summary>
+    /// <summary>Records a probe to each of these addresses, and stops tracking all others.</summary>
     public Contacts Ask(IEnumerable<string> places) =>
         new(
             places.ToImmutableSortedDictionary(
@@ -28,11 +28,11 @@ public sealed record Contacts(ImmutableSortedDictionary<string, (int Unanswered,
 
     public Contacts Hear(string place) => Places.ContainsKey(place) ? new(Places.SetItem(place, (0, true))) : this;
 
-    /// <summary>Has answered, and not been silent for that many looks since.</summary>
+    /// <summary>Checks whether the node has replied within the given number of polls.</summary>
     public bool Answers(string place, int looks) =>
         Places.TryGetValue(place, out var known) && known.HasAnswered && known.Unanswered < looks;
 
-    /// <summary>Has been silent for that many looks.</summary>
+    /// <summary>Checks whether the node has not replied for the given number of polls.</summary>
     public bool IsSilent(string place, int looks) =>
         Places.TryGetValue(place, out var known) && known.Unanswered >= looks;
 }

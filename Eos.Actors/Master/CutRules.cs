@@ -3,18 +3,18 @@ using System.Globalization;
 
 namespace Eos.Master;
 
-/// <summary>One node does not hear another, although both hold their sessions.</summary>
+/// <summary>A broken link: one node cannot reach another, although both have valid sessions.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Cut(Incarnation From, Incarnation To)
 {
-    /// <summary>What a node writes of all that it does not hear: its own uid, and them.</summary>
+    /// <summary>Formats a node's report: its own uid, followed by the nodes that it cannot reach.</summary>
     public static string Text(Incarnation from, IEnumerable<Incarnation> silent) =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"{from.Uid} {string.Join(',', silent.Select(s => s.ToString()).Order(StringComparer.Ordinal))}"
         );
 
-    /// <summary>Reads that; nothing from any other text.</summary>
+    /// <summary>Parses the output of <see cref="Text"/>. Returns nothing for malformed text.</summary>
     public static IEnumerable<Cut> Parse(string place, string text) =>
         text.Split(' ') is [var uid, var silent]
         && int.TryParse(uid, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
@@ -27,18 +27,18 @@ public readonly record struct Cut(Incarnation From, Incarnation To)
 }
 
 /// <summary>
-/// Two members that both reach the group, but not each other, keep the cluster from agreeing on anything, and none of
-/// them is over. One of the two has to go, and it must be one: all decide by what stands in the group, and who goes
-/// writes so if nothing changed since. Pure.
+/// Resolves partial partitions. Two members that reach the metadata store but not each other block cluster convergence,
+/// yet neither loses its session. Exactly one must leave, so all nodes decide from the stored state, and the chosen
+/// node records that it is leaving only if that state is unchanged. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CutRules
 {
     /// <summary>
-    /// Who goes next; null when nobody has to: who is not on the roll, else who is cut from most others, else who is
-    /// not the master, else the last by its name.
+    /// Returns the next node that must leave, or null. Prefers an unregistered node, then the one with the most broken
+    /// links, then one that is not the master, then the last by name.
     /// </summary>
-    /// <param name="sessions">Those that hold: who has none is over anyway.</param>
+    /// <param name="sessions">The nodes with valid sessions. Other nodes are downed anyway.</param>
     public static Incarnation? Leaver(ClusterRoll roll, IReadOnlySet<Incarnation> sessions, Incarnation? master)
     {
         var others = roll

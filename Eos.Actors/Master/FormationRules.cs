@@ -28,8 +28,8 @@ public static class FormationRules
 {
     private const string Unheard = "it and another member do not hear each other";
 
-    /// <param name="self">This node; the cluster's number in it is ignored.</param>
-    /// <param name="now">A moment of a clock that never goes back.</param>
+    /// <param name="self">This node. Its cluster id is ignored.</param>
+    /// <param name="now">The current time of a monotonic clock.</param>
     public static Step Next(
         FormationState s,
         FormationInput input,
@@ -81,7 +81,7 @@ public static class FormationRules
         };
 
     /// <summary>
-    /// Sessions of earlier runs at this node's own place: whoever has the place now knows that they are over.
+    /// Checks whether a session belongs to an earlier incarnation at this node's address, which must have stopped.
     /// </summary>
     public static bool IsFormer(Incarnation session, Incarnation self) =>
         session.Place == self.Place && session.Uid != self.Uid;
@@ -97,9 +97,9 @@ public static class FormationRules
     }
 
     /// <summary>
-    /// Who goes writes so under the version by which it was chosen: of two that were chosen by different versions, one
-    /// is refused and looks again. It stays on the roll as long as it lives, because whoever sees no living member
-    /// there founds another cluster.
+    /// Handles a poll as a member. A node records that it is leaving only at the configuration version that selected
+    /// it, so if different versions select two nodes, one write fails and that node polls again. A leaving node stays
+    /// registered while it is alive, because a node that sees no live member founds a new cluster.
     /// </summary>
     private static Step OnLookAsMember(
         FormationState s,
@@ -219,8 +219,8 @@ public static class FormationRules
     }
 
     /// <summary>
-    /// An admission that was asked of a cluster before may come late: the one that admitted this node is the one on the
-    /// roll if they share a member that lives.
+    /// Checks whether the cluster that admitted this node is the recorded one, which holds if they share a live member.
+    /// An admission by an earlier cluster may arrive late.
     /// </summary>
     private static bool IsWithin(FormationInput.Looked x, Enrolment self) =>
         x.Roll.Has(self.Node) || x.Roll.Living(x.Sessions).Any(m => x.Peers.Contains(m.Node));

@@ -4,18 +4,19 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Master;
 
-/// <summary>Settings of how nodes become a cluster and lose its dead members: `eos.formation`.</summary>
-/// <param name="SeedLease">For so long a founder has the cluster to itself.</param>
-/// <param name="Look">Between two looks of a node that is on its way in.</param>
-/// <param name="MemberLook">Between two looks of a member at the roll.</param>
-/// <param name="Patience">After this time members that have not admitted a node are asked again.</param>
-/// <param name="ShortestWatch">Least time between two looks at the sessions of the members.</param>
-/// <param name="LongestWatch">Most time between two of them.</param>
-/// <param name="CutLooks">A member that has not answered at so many looks in a row is cut off; when that has stood
-///     for as many looks, one of the two goes.</param>
-/// <param name="Isolation">A node that could not renew its session for so long ends and begins again, without having
-///     been told that it is lost.</param>
-/// <param name="Shards">Of directories, in a cluster that this node founds.</param>
+/// <summary>Holds the settings for forming a cluster and downing dead members: <c>eos.formation</c>.</summary>
+/// <param name="SeedLease">The duration of the lease that lets one node found the cluster.</param>
+/// <param name="Look">The poll interval of a node that is joining.</param>
+/// <param name="MemberLook">The interval at which a member polls the member list.</param>
+/// <param name="Patience">The time after which an unanswered join request is retried.</param>
+/// <param name="ShortestWatch">The min interval between checks of the members' sessions.</param>
+/// <param name="LongestWatch">The max interval between checks of the members' sessions.</param>
+/// <param name="CutLooks">
+/// The number of consecutive unanswered probes after which a link counts as broken. After as many further polls, one of
+/// its two nodes leaves.
+/// </param>
+/// <param name="Isolation">The time after which a node that cannot renew its session restarts itself.</param>
+/// <param name="Shards">The number of directory shards in a cluster that this node founds.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormationSettings(
     TimeSpan SeedLease,
@@ -29,7 +30,7 @@ public sealed record FormationSettings(
     int Shards
 )
 {
-    /// <param name="names">`eos.namespace`.</param>
+    /// <param name="names">The <c>eos.namespace</c> section.</param>
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static FormationSettings From(Settings s, Settings names)
     {

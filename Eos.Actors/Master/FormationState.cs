@@ -3,37 +3,37 @@ using System.ComponentModel;
 
 namespace Eos.Master;
 
-/// <summary>How far a node is on its way into the cluster.</summary>
+/// <summary>The phases that a node passes through to join the cluster.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum FormationPhase
 {
-    /// <summary>Has to find out which cluster there is.</summary>
+    /// <summary>The node is checking whether a cluster exists.</summary>
     Looking = 0,
 
-    /// <summary>Saw no member alive and wants the lease under which a cluster is founded.</summary>
+    /// <summary>The node found no live member and has requested the lease for founding a cluster.</summary>
     Contending = 1,
 
-    /// <summary>Has the lease and writes itself down as the founder.</summary>
+    /// <summary>The node holds the lease and is registering as the founder.</summary>
     Founding = 2,
 
-    /// <summary>Has asked for admission.</summary>
+    /// <summary>The node has sent a join request.</summary>
     Joining = 3,
 
-    /// <summary>Is up, and writes itself down.</summary>
+    /// <summary>The node is up and is registering as a member.</summary>
     Enrolling = 4,
 
-    /// <summary>Is a member that others count.</summary>
+    /// <summary>The node is a registered member.</summary>
     Member = 5,
 
-    /// <summary>Must end; the next incarnation begins again.</summary>
+    /// <summary>This incarnation must stop, and the next one starts over.</summary>
     Ended = 6,
 }
 
-/// <summary>Where a node stands.</summary>
-/// <param name="Cluster">The cluster it is joining or in; 0 before that.</param>
-/// <param name="Token">Of the lease while it founds.</param>
-/// <param name="Asked">Whom it asked for admission.</param>
-/// <param name="AskedAt">When.</param>
+/// <summary>Holds a node's progress in joining the cluster.</summary>
+/// <param name="Cluster">The id of the cluster that the node is joining or has joined, or 0.</param>
+/// <param name="Token">The token of the seed lease while the node is founding a cluster.</param>
+/// <param name="Asked">The addresses to which the join request was sent.</param>
+/// <param name="AskedAt">When the join request was sent.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FormationState(
     FormationPhase Phase,
@@ -53,42 +53,41 @@ public sealed record FormationState(
         TimeSpan.Zero
     );
 
-    /// <summary>The cuts that stand on the roll.</summary>
+    /// <summary>The broken links recorded in the member list.</summary>
     public ImmutableArray<Cut> Cuts { get; init; } = [];
 
-    /// <summary>At how many looks they have stood so.</summary>
+    /// <summary>The number of polls for which the broken links have been unchanged.</summary>
     public int CutsStood { get; init; }
 }
 
-/// <summary>How far a cluster has admitted a node.</summary>
+/// <summary>A node's admission status in the Akka cluster.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Admission
 {
     None = 0,
 
-    /// <summary>The other members know it.</summary>
+    /// <summary>The cluster has accepted the node's join request.</summary>
     Welcomed = 1,
 
-    /// <summary>It is a full member.</summary>
+    /// <summary>The node is a full member.</summary>
     Up = 2,
 }
 
-/// <summary>Which other nodes a node hears.</summary>
-/// <param name="Answering">Places that answer it.</param>
-/// <param name="Silent">Nodes that hold their sessions, and have neither answered for long nor been heard by the
-///     engine.</param>
+/// <summary>Describes which other nodes this node can reach.</summary>
+/// <param name="Answering">The addresses that reply to probes.</param>
+/// <param name="Silent">The nodes with valid sessions that neither the probes nor Akka can reach.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinksSeen(ImmutableHashSet<string> Answering, ImmutableHashSet<Incarnation> Silent);
 
-/// <summary>What a node learns on its way.</summary>
+/// <summary>An input to the cluster formation state machine.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FormationInput
 {
-    /// <summary>The roll and the node sessions that hold, both read after the last step.</summary>
-    /// <param name="Admission">How far the engine's cluster has admitted this node.</param>
-    /// <param name="Peers">The other members, as this node's engine knows them.</param>
-    /// <param name="Links">Which other nodes this one hears.</param>
-    /// <param name="Master">Who has the master role, if anybody has.</param>
+    /// <summary>A poll result: the member list and the valid sessions, both read after the last step.</summary>
+    /// <param name="Admission">This node's status in the Akka cluster.</param>
+    /// <param name="Peers">The other members in this node's Akka cluster state.</param>
+    /// <param name="Links">The nodes that this node can and cannot reach.</param>
+    /// <param name="Master">The holder of the master role, if any.</param>
     public sealed record Looked(
         ClusterRoll Roll,
         ImmutableHashSet<Incarnation> Sessions,
@@ -98,32 +97,30 @@ public abstract record FormationInput
         Incarnation? Master
     ) : FormationInput;
 
-    /// <summary>It has the lease.</summary>
+    /// <summary>The seed lease was granted to this node.</summary>
     public sealed record Granted(ulong Token) : FormationInput;
 
-    /// <summary>Another has the lease.</summary>
+    /// <summary>Another node holds the seed lease.</summary>
     public sealed record Held : FormationInput;
 
-    /// <summary>What it wanted to write is written.</summary>
+    /// <summary>The configuration write succeeded.</summary>
     public sealed record Written : FormationInput;
 
-    /// <summary>The configuration changed before, or the lease is over: nothing was written.</summary>
+    /// <summary>Nothing was written, because the configuration had changed or the lease had expired.</summary>
     public sealed record NotWritten : FormationInput;
 
-    /// <summary>Nobody can say whether the last request happened, or it was not answered.</summary>
+    /// <summary>The outcome of the last request is unknown, or there was no response.</summary>
     public sealed record Unknown : FormationInput;
 }
 
-/// <summary>What a node does next. After each step that asks for nothing, it looks again.</summary>
+/// <summary>An action of the formation state machine. A step without a request is followed by a poll.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record FormationEffect
 {
-    /// <summary>Take the lease `cluster-seed`.</summary>
+    /// <summary>Acquires the <c>cluster-seed</c> lease.</summary>
     public sealed record Contend : FormationEffect;
 
-    /// <summary>
-    /// Write, if the configuration still has that version; with <paramref name="Token"/> under the lease.
-    /// </summary>
+    /// <summary>Writes the changes if the version is unchanged, fenced by the seed lease if a token is given.</summary>
     public sealed record Write(ulong IfVersion, ImmutableSortedDictionary<string, string?> Changes, ulong? Token)
         : FormationEffect;
 
@@ -131,15 +128,15 @@ public abstract record FormationEffect
 
     public sealed record JoinSelf : FormationEffect;
 
-    /// <summary>Ask these, not oneself, for admission; asking others before is over.</summary>
+    /// <summary>Sends a join request to these other nodes, replacing any earlier request.</summary>
     public sealed record Join(ImmutableArray<string> Places) : FormationEffect;
 
-    /// <summary>Nothing to do before these members answer.</summary>
+    /// <summary>Waits for these members to reply.</summary>
     public sealed record Await(ImmutableArray<string> Places) : FormationEffect;
 
-    /// <summary>The node is in: whoever waits for it may begin.</summary>
+    /// <summary>Reports that the node has joined, so that dependent services can start.</summary>
     public sealed record Serve : FormationEffect;
 
-    /// <summary>End this incarnation.</summary>
+    /// <summary>Stops this incarnation.</summary>
     public sealed record End(string Why) : FormationEffect;
 }

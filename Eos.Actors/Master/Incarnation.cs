@@ -17,7 +17,7 @@ public readonly record struct Incarnation(string Place, int Uid)
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Place}#{Uid}");
 
-    /// <summary>Reads what <see cref="ToString"/> writes; null for any other text.</summary>
+    /// <summary>Parses the output of <see cref="ToString"/>, or returns null for any other text.</summary>
     public static Incarnation? Parse(string text)
     {
         var hash = text.LastIndexOf('#');

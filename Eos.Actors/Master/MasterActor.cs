@@ -11,10 +11,10 @@ using Done = Eos.Master.MasterProtocol.Done;
 
 namespace Eos.Master;
 
-/// <summary>What a master actor is given by its node.</summary>
-/// <param name="Role">Members with this role of the cluster may have the master's.</param>
-/// <param name="Member">The member of the group on this node; nobody if there is none.</param>
-/// <param name="Members">The members of the group that are known at first, "host:port" each.</param>
+/// <summary>Holds the dependencies of a master actor.</summary>
+/// <param name="Role">The cluster role that a node needs in order to become master.</param>
+/// <param name="Member">This node's Raft member, or <c>Nobody</c> if it has none.</param>
+/// <param name="Members">The initially known Raft members, each as "host:port".</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterParts(
     string Role,
@@ -27,13 +27,13 @@ public sealed record MasterParts(
     IClock Date
 )
 {
-    /// <summary>The nodes of the home site. The role moves to one of them by itself.</summary>
+    /// <summary>Returns the nodes of the home site. The master role moves to one of them automatically.</summary>
     internal Func<ImmutableArray<string>> Preferred { get; init; } = () => [];
 }
 
 /// <summary>
-/// Has the master role, waits for it, or gives it up, as <see cref="MasterRules"/> say; carries out what administrators
-/// want of it. Path: `/user/master`.
+/// Acquires, holds and releases the master role according to <see cref="MasterRules"/>, and handles administrators'
+/// requests about the role. Path: <c>/user/master</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterActor : ReceiveActor, IWithTimers
@@ -126,9 +126,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         Farewell();
     }
 
-    /// <summary>
-    /// A node that ends in good order gives the role up first: the next master need not wait until the lease is over.
-    /// </summary>
+    /// <summary>Releases the role on graceful shutdown, so that the next master need not wait for expiry.</summary>
     private void Farewell()
     {
         var self = Self;
@@ -143,7 +141,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
                 }
                 catch (AskTimeoutException)
                 {
-                    // the lease ends by itself
+                    // The lease will expire anyway.
                 }
                 return Akka.Done.Instance;
             });
@@ -201,7 +199,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         EndMoves();
     }
 
-    /// <summary>Places of the living members that may have the role, and their names.</summary>
+    /// <summary>The names of the live members that can become master, by address.</summary>
     private ImmutableSortedDictionary<string, string> Candidates =>
         _picture is null
             ? ImmutableSortedDictionary<string, string>.Empty
@@ -309,7 +307,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         );
     }
 
-    /// <summary>Whoever waits for a node to have the role is told when it has it, or when the time is up.</summary>
+    /// <summary>Replies to the move requests whose target has become master or that have timed out.</summary>
     private void EndMoves()
     {
         foreach (var move in _moves.Where(m => m.Place == _standing.Master || m.Until <= Now).ToList())
@@ -326,7 +324,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Changes the configuration, and tells who asked, if anybody did.</summary>
+    /// <summary>Changes the configuration, and replies to the requester if there is one.</summary>
     private void Write(ImmutableSortedDictionary<string, string?> changes, IActorRef? asker)
     {
         var done = _parts.Group.Client.DoAsync(new SetConfiguration(null, changes, null), _parts.Settings.MoveTimeout);
@@ -337,7 +335,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
     private void Tell()
     {
         var master = _picture?.Role is { } role && Incarnation.Parse(role.Holder) is { } holder ? holder.Place : "";
-        // a member that waits to be asked into the group hears from nobody
+        // A Raft member that is waiting to be added to the group does not know the leader.
         var leader = _qdbLeader.Length > 0 ? _qdbLeader : _parts.Group.Leader;
         var next = new Standing(
             _parts.Self.Place,

@@ -6,8 +6,8 @@ using Eos.Kernel;
 namespace Eos.Master;
 
 /// <summary>
-/// What stands in the configuration about the role, below `master.`: wishes, and a log with one key a line, named by
-/// its time. Pure.
+/// Reads and builds the <c>master.</c> configuration keys: the preferences for the role, and a log with one timestamped
+/// key per line. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MasterBook
@@ -43,8 +43,8 @@ public static class MasterBook
 
     public static ImmutableSortedDictionary<string, string?> Settle(string self) => Of((Last, self), (Wanted, null));
 
-    /// <summary>A line of the log; the oldest lines above the limit go.</summary>
-    /// <param name="now">The date, for people.</param>
+    /// <summary>Returns the changes that append a log line and delete the oldest lines beyond the limit.</summary>
+    /// <param name="now">The wall-clock time of the line.</param>
     public static ImmutableSortedDictionary<string, string?> Entry(
         ImmutableSortedDictionary<string, string> values,
         string self,

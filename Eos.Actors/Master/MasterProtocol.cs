@@ -6,67 +6,66 @@ using Eos.Kernel;
 namespace Eos.Master;
 
 /// <summary>
-/// What a node's gateway and its master actor, `/user/master`, say to each other. Every node of role mgm has one;
-/// wishes and log stand in the configuration, so it does not matter which one is asked. None of this leaves the
-/// process.
+/// Defines the in-process messages between a node's gateway and its master actor, <c>/user/master</c>. Every mgm node
+/// has such an actor. Preferences and the log are stored in the configuration, so any node can serve a request.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MasterProtocol
 {
-    /// <summary>The master actor's name below `/user`.</summary>
+    /// <summary>The name of the master actor under <c>/user</c>.</summary>
     public const string Name = "master";
 
-    /// <summary>The lease of the role; its token is in every order to a filesystem.</summary>
+    /// <summary>The name of the master lease. Its token is sent with every command to a filesystem.</summary>
     public const string LeaseName = "master";
 
-    // commands: answered by Done or NotDone where nothing else is said
+    // Commands. The reply is Done or NotDone unless stated otherwise.
 
     public interface IRequest;
 
     /// <summary>
-    /// That node, by name or "host:port", shall have the role. Answered by <see cref="Moved"/> when it has it, or by
-    /// <see cref="NotDone"/>.
+    /// Moves the role to a node, given by name or "host:port". The reply is <see cref="Moved"/> once that node is
+    /// master, or <see cref="NotDone"/>.
     /// </summary>
     public sealed record Move(string Node) : IRequest;
 
-    /// <summary>Whether standbys take the role by themselves when it is free.</summary>
+    /// <summary>Sets whether standby nodes take over the role automatically when it is free.</summary>
     public sealed record SetFailover(bool On) : IRequest;
 
     public sealed record ClearLog : IRequest;
 
     /// <summary>
-    /// The node is about to stop: it gives the role up, if it has it, and takes it no more. Answered when the role is
-    /// free for others.
+    /// Makes a stopping node release the role and stop competing for it. The reply is sent once other nodes can acquire
+    /// the role.
     /// </summary>
     public sealed record Leave : IRequest;
 
-    // queries
+    // Queries.
 
-    /// <summary>Answered by <see cref="Log"/>.</summary>
+    /// <summary>Requests the master log. The reply is <see cref="Log"/>.</summary>
     public sealed record ReadLog : IRequest;
 
-    /// <summary>The sender is told <see cref="Standing"/>, now and at each change, until it ends.</summary>
+    /// <summary>Subscribes the sender to <see cref="Standing"/> messages, starting now, until it stops.</summary>
     public sealed record Follow;
 
-    // replies
+    // Replies.
 
     public interface IReply;
 
     public sealed record Done : IReply;
 
-    /// <param name="WasThere">The node had the role when it was asked for.</param>
+    /// <param name="WasThere">Whether the node was already master when the move was requested.</param>
     public sealed record Moved(bool WasThere) : IReply;
 
-    /// <summary>Nothing was changed, or the wish stands and was not fulfilled in time.</summary>
+    /// <summary>Indicates that nothing was changed, or that a move timed out but remains requested.</summary>
     public sealed record NotDone(Errno Why, string Text) : IReply;
 
-    /// <summary>The changes of the role, the oldest first.</summary>
+    /// <summary>The history of the master role, oldest line first.</summary>
     public sealed record Log(ImmutableArray<string> Lines) : IReply;
 
-    /// <summary>Who is what. Nodes as "host:port"; empty: nobody, or not known.</summary>
-    /// <param name="Local">The node that tells.</param>
-    /// <param name="Followers">The other nodes that may have the role and live.</param>
-    /// <param name="Token">Of the role's lease; 0 without a master.</param>
+    /// <summary>Identifies the master and the Raft leader as "host:port", or empty if absent or unknown.</summary>
+    /// <param name="Local">The reporting node.</param>
+    /// <param name="Followers">The other live nodes that can become master.</param>
+    /// <param name="Token">The token of the master lease, or 0 if there is no master.</param>
     public sealed record Standing(
         string Local,
         string Master,
@@ -81,6 +80,6 @@ public static class MasterProtocol
         public bool IsMaster => Local.Length > 0 && Local == Master;
     }
 
-    /// <summary>Something that runs on the master only: the name of its actor, and its props under a token.</summary>
+    /// <summary>A service that runs only on the master: its actor name, and its props for a lease token.</summary>
     public sealed record Service(string Name, Func<ulong, Props> Props);
 }

@@ -9,16 +9,16 @@ using Step = (
 namespace Eos.Master;
 
 /// <summary>
-/// Who acts for the whole instance: whoever holds the lease `master`. The holder counts its time from sending the
-/// request, so it stops before the lease is over for others; its services end before it gives the lease back. The role
-/// of a node whose session is over is free too, so services do nothing while their node's session does not hold. A wish
-/// of an administrator names the next holder: others then leave the role to it as long as it lives. Pure.
+/// Elects the master, which holds the <c>master</c> lease and acts for the whole instance. The holder measures the
+/// lease from when it sent the request, so it stops before others see the lease expire. It stops its services before it
+/// releases the lease. The role is also free once the holder's session expires, so services must not act without a
+/// valid session. If an administrator names the next master, other nodes defer to it while it is alive. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MasterRules
 {
-    /// <param name="self">This node's place.</param>
-    /// <param name="now">A moment of a clock that never goes back.</param>
+    /// <param name="self">This node's address.</param>
+    /// <param name="now">The current time of a monotonic clock.</param>
     public static Step Next(MasterState s, MasterInput input, string self, TimeSpan now, MasterSettings settings) =>
         (s.Phase, input) switch
         {
@@ -76,9 +76,9 @@ public static class MasterRules
             _ => (s, []),
         };
 
-    /// <summary>Who has the role; null when nobody has.</summary>
-    /// <param name="leases">Whose names begin with that of the role's.</param>
-    /// <param name="holding">Whose sessions hold: a holder without one has lost the role.</param>
+    /// <summary>Returns the master's lease, or null if there is no master.</summary>
+    /// <param name="leases">The leases whose names start with the master lease's name.</param>
+    /// <param name="holding">The nodes with valid sessions. A holder without one has lost the role.</param>
     public static LeaseRow? RoleOf(IEnumerable<LeaseRow> leases, ImmutableDictionary<Incarnation, TimeSpan> holding) =>
         leases.FirstOrDefault(row =>
             row.Name == MasterProtocol.LeaseName
@@ -87,7 +87,7 @@ public static class MasterRules
             && holding.ContainsKey(holder)
         );
 
-    /// <summary>Asks for a preferred node while another one has the role, unless an administrator decides.</summary>
+    /// <summary>Requests a preferred node if none is master, unless an administrator controls the role.</summary>
     internal static MasterWishes Prefer(MasterWishes wishes, string holder, ImmutableArray<string> preferred) =>
         preferred.IsEmpty || preferred.Contains(holder) || wishes is not { Failover: true, Wanted: "" }
             ? wishes
@@ -98,7 +98,7 @@ public static class MasterRules
 
     private static MasterState Standby(MasterState s) => MasterState.Start with { Leaves = s.Leaves };
 
-    /// <summary>The node that shall have the role, if it lives.</summary>
+    /// <summary>Returns the node that was requested as master, or null if it is not a live candidate.</summary>
     private static string? Wanted(MasterInput.Looked x) =>
         x.Candidates.Contains(x.Wishes.Wanted) ? x.Wishes.Wanted : null;
 
@@ -122,7 +122,7 @@ public static class MasterRules
     }
 
     /// <summary>
-    /// The lease is lost, so there is nothing to give back; the node contends again once its services have ended.
+    /// Handles a lost lease, which needs no release. The node competes again once its services have stopped.
     /// </summary>
     private static Step Lose(MasterState s, string why) =>
         (

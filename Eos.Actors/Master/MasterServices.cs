@@ -4,8 +4,8 @@ using Akka.Actor;
 namespace Eos.Master;
 
 /// <summary>
-/// Runs the services of the role under one token. Lives as long as its node has the role: when it has ended, so have
-/// they.
+/// Supervises the master's services for one lease token. It runs while the node is master, and its termination means
+/// that all services have stopped.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterServices : UntypedActor

@@ -4,14 +4,13 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Master;
 
-/// <summary>Settings of the role: `eos.master`.</summary>
-/// <param name="Lease">For so long the role is granted.</param>
-/// <param name="Retry">Between two looks at the lease, and before an unanswered renewal is repeated.</param>
-/// <param name="MoveTimeout">For so long `ns master NODE` waits for the node to have the role.</param>
-/// <param name="LeaveTimeout">How long a node that stops waits until it has given the role up.</param>
-/// <param name="LogLines">Lines that `ns master --log` keeps.</param>
-/// <param name="ClockDrift">How much slower this node's clock may run than others', as a fraction; that of the Raft
-///     group.</param>
+/// <summary>Holds the settings of the master role: <c>eos.master</c>.</summary>
+/// <param name="Lease">The duration of the master lease.</param>
+/// <param name="Retry">The interval for polling the lease and for retrying an unanswered renewal.</param>
+/// <param name="MoveTimeout">How long <c>ns master NODE</c> waits for the node to become master.</param>
+/// <param name="LeaveTimeout">How long a stopping node waits for the role to be released.</param>
+/// <param name="LogLines">The number of lines kept for <c>ns master --log</c>.</param>
+/// <param name="ClockDrift">The Raft group's setting for how much slower a clock may run, as a fraction.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterSettings(
     TimeSpan Lease,

@@ -3,72 +3,72 @@ using System.ComponentModel;
 
 namespace Eos.Master;
 
-/// <summary>What a node is in the matter of the role.</summary>
+/// <summary>A node's phase in the master election.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum MasterPhase
 {
     Standby = 0,
 
-    /// <summary>Has asked for the lease.</summary>
+    /// <summary>The node has requested the lease.</summary>
     Contending = 1,
 
-    /// <summary>Has it; its services run.</summary>
+    /// <summary>The node holds the lease and runs the master's services.</summary>
     Master = 2,
 
-    /// <summary>Its services are being stopped; then it gives the lease back.</summary>
+    /// <summary>The node is stopping its services, and will then release the lease.</summary>
     Yielding = 3,
 }
 
-/// <summary>Where a node stands.</summary>
-/// <param name="Token">Of the grant; 0 without one.</param>
-/// <param name="Until">The moment by the node's own clock from which it must not act any more.</param>
-/// <param name="Sent">When it last asked for the lease or its renewal.</param>
-/// <param name="Leaves">The node is about to stop: it takes the role no more.</param>
+/// <summary>Holds a node's state in the master election.</summary>
+/// <param name="Token">The token of the granted lease, or 0.</param>
+/// <param name="Until">The time by the node's own clock at which it must stop acting as master.</param>
+/// <param name="Sent">When the node last requested or renewed the lease.</param>
+/// <param name="Leaves">Whether the node is stopping, and so no longer competes for the role.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterState(MasterPhase Phase, ulong Token, TimeSpan Until, TimeSpan Sent, bool Leaves = false)
 {
     public static readonly MasterState Start = new(MasterPhase.Standby, 0, TimeSpan.Zero, TimeSpan.Zero);
 }
 
-/// <summary>What stands in the configuration about the role.</summary>
-/// <param name="Wanted">Place of the node that an administrator wants to have it; empty: none in particular.</param>
-/// <param name="Failover">False: standbys do not take the role by themselves.</param>
-/// <param name="Last">Place of the node that took it last.</param>
+/// <summary>Holds the configured preferences for the master role.</summary>
+/// <param name="Wanted">The address of the node that an administrator requested as master, or empty.</param>
+/// <param name="Failover">Whether standby nodes take over the role automatically.</param>
+/// <param name="Last">The address of the node that last became master.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterWishes(string Wanted, bool Failover, string Last)
 {
     public static readonly MasterWishes None = new("", true, "");
 }
 
-/// <summary>What a node learns about the role.</summary>
+/// <summary>An input to the master election state machine.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record MasterInput
 {
-    /// <param name="Holder">Place of the holder; empty: the lease is free.</param>
-    /// <param name="Candidates">Places of the members that live and may have the role.</param>
+    /// <param name="Holder">The address of the lease holder, or empty if the lease is free.</param>
+    /// <param name="Candidates">The addresses of the live members that can become master.</param>
     public sealed record Looked(string Holder, MasterWishes Wishes, ImmutableSortedSet<string> Candidates)
         : MasterInput;
 
-    /// <summary>The lease, or its renewal, was granted to a request sent at that moment.</summary>
+    /// <summary>The lease was granted or renewed for a request that was sent at <c>SentAt</c>.</summary>
     public sealed record Granted(ulong Token, TimeSpan SentAt) : MasterInput;
 
-    /// <summary>It is another's, or over.</summary>
+    /// <summary>The lease has another holder or has expired.</summary>
     public sealed record NotGranted : MasterInput;
 
-    /// <summary>The session of this node is over, and the role with it.</summary>
+    /// <summary>This node's session has expired, so it has lost the role.</summary>
     public sealed record SessionLost : MasterInput;
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>A timer tick.</summary>
     public sealed record Tick : MasterInput;
 
     /// <summary>The node is about to stop.</summary>
     public sealed record Leave : MasterInput;
 
-    /// <summary>All services have ended.</summary>
+    /// <summary>All services have stopped.</summary>
     public sealed record ServicesStopped : MasterInput;
 }
 
-/// <summary>What a node does about the role, in order.</summary>
+/// <summary>An action of the master election state machine. Actions run in order.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record MasterEffect
 {
@@ -80,15 +80,15 @@ public abstract record MasterEffect
 
     public sealed record StartServices(ulong Token) : MasterEffect;
 
-    /// <summary>Stop them at once; <see cref="MasterInput.ServicesStopped"/> follows.</summary>
+    /// <summary>Stops the services immediately. <see cref="MasterInput.ServicesStopped"/> follows.</summary>
     public sealed record StopServices : MasterEffect;
 
-    /// <summary>Write what happened into the log.</summary>
+    /// <summary>Appends a line to the master log.</summary>
     public sealed record Record(string Text) : MasterEffect;
 
     /// <summary>
-    /// Write that this node is the last one that took the role, and that what was wanted is done or past; unless the
-    /// configuration changed since the look.
+    /// Records this node as the last master and clears any requested move, unless the configuration has changed since
+    /// the last poll.
     /// </summary>
     public sealed record Settle : MasterEffect;
 }

@@ -8,8 +8,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Master;
 
 /// <summary>
-/// Downs the members whose sessions are over, and its own node when it could not renew its session for long. Runs on
-/// every node; downing twice does no harm.
+/// Downs the members whose sessions have expired, and its own node if that cannot renew its session for too long. It
+/// runs on every node, since downing is idempotent.
 /// </summary>
 internal sealed class RaftDowning : ReceiveActor, IWithTimers
 {
@@ -37,7 +37,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
 
     public static Props Props(FormationSettings settings) => Akka.Actor.Props.Create(() => new RaftDowning(settings));
 
-    /// <summary>This actor is made while the cluster still is: what needs that, waits for a message.</summary>
+    /// <summary>Defers initialization, because this actor is created while the cluster is still starting.</summary>
     protected override void PreStart() => Self.Tell(new Begin());
 
     protected override void PostStop() => _cluster?.Unsubscribe(Self);
@@ -56,7 +56,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
 
     private void Look()
     {
-        // a node with an uplink never joins, and must not begin a session
+        // A node with an uplink never joins the cluster, and must not start a session.
         if (_cluster.State.Members.IsEmpty && !_group.HasSession)
         {
             LookAfter(_settings.LongestWatch);
@@ -98,7 +98,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
         var holding = DowningRules.Holding(leases.Rows);
         foreach (var member in DowningRules.Over(seen.Known, holding))
         {
-            // another incarnation at that place must not be meant
+            // Down takes only an address, so make sure that it cannot hit another incarnation.
             if (!_members.Contains(member) || _members.Any(other => other.Place == member.Place && other != member))
                 continue;
             Context.GetLogger().Warning("the session of {0} is over: it is downed", member);

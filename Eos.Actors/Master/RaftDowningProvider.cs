@@ -6,16 +6,16 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Master;
 
 /// <summary>
-/// The group decides who is over: a member whose node session has ended is downed. For
-/// `akka.cluster.downing-provider-class`; every node of the cluster must hold a session. Nothing has to wait after a
-/// removal, since a shard starts elsewhere only once its lease is free.
+/// An <c>akka.cluster.downing-provider-class</c> that downs a member when its session in the metadata store expires.
+/// Every node in the cluster must hold a session. No removal margin is needed, because a shard starts elsewhere only
+/// once its lease is free.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftDowningProvider : IDowningProvider
 {
     private readonly FormationSettings _settings;
 
-    /// <param name="cluster">Not used: the engine gives it to every provider.</param>
+    /// <param name="cluster">Unused. Akka passes it to every provider.</param>
     public RaftDowningProvider(ActorSystem system, Cluster cluster)
     {
         _settings = FormationSettings.From(

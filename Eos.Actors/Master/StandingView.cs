@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Eos.Master;
 
-/// <summary>Who has the master role, as this node's master actor said last; may be read on any thread.</summary>
+/// <summary>Holds the latest master status that this node's master actor has published. Thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StandingView
 {
@@ -11,7 +11,7 @@ public sealed class StandingView
 
     public MasterProtocol.Standing Last => Volatile.Read(ref _last);
 
-    /// <summary>Follows that actor until the system ends.</summary>
+    /// <summary>Creates a view that subscribes to the master actor until the actor system stops.</summary>
     public static StandingView Follow(ActorSystem system, IActorRef master)
     {
         var view = new StandingView();

@@ -3,15 +3,15 @@ using static Eos.Mounts.KeeperProtocol;
 
 namespace Eos.Mounts;
 
-/// <summary>A node with directories, as one keeper knows it.</summary>
+/// <summary>Tracks one node that hosts directories, on behalf of a lease manager.</summary>
 internal sealed class ChangeSource(Action<AskChanges> send)
 {
-    /// <summary>Counts of the node's changes, and the positions in the book after them.</summary>
+    /// <summary>The node's unconfirmed change counts, each with the lease table's position after it.</summary>
     private readonly Queue<(ulong Count, ulong Position)> _unconfirmed = new();
 
     private ulong _confirmed;
 
-    /// <summary>Its last answer; null: none has come.</summary>
+    /// <summary>The node's latest response, or null if none has arrived.</summary>
     public Changes? Last { get; private set; }
 
     public ulong RegisteredOf(LeaseBook book) => Last?.Book == book.Announced.Id ? Last.Registered : 0;
@@ -37,7 +37,7 @@ internal sealed class ChangeSource(Action<AskChanges> send)
             _confirmed = 0;
         }
 
-        // Questions overlap, so an answer may repeat the changes of the last one.
+        // Polls overlap, so a response may repeat the changes of the previous one.
         var isNew = changes.Log != Last?.Log || changes.Count != Last.Count;
         foreach (var directory in isNew ? changes.Directories : [])
             book.NoteChange(directory, now);
@@ -45,8 +45,8 @@ internal sealed class ChangeSource(Action<AskChanges> send)
         _unconfirmed.Enqueue((changes.Count, book.Position));
     }
 
-    /// <summary>The mounts know all changes up to this position.</summary>
-    /// <returns>Whether the node waits to hear that.</returns>
+    /// <summary>Records that the mounts have seen all changes up to this position.</summary>
+    /// <returns>Whether the node is waiting for this confirmation.</returns>
     public bool Confirm(ulong position)
     {
         var before = _confirmed;

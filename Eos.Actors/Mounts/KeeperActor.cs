@@ -9,12 +9,12 @@ using static Eos.Mounts.KeeperProtocol;
 namespace Eos.Mounts;
 
 /// <summary>
-/// Keeps the leases of the mounts that use this node. While there are some, it asks all nodes which directories have
-/// changed, and registers the leases at their <see cref="RecallGate"/>. So directories store nothing of leases.
+/// Manages the leases of this node's mounts. While there are mounts, it polls all nodes for changed directories and
+/// registers the leases at their <see cref="RecallGate"/>, so directories store no lease state.
 /// </summary>
 internal sealed class KeeperActor : ReceiveActor, IWithTimers
 {
-    /// <summary>Bytes of the rows in one answer to an administrator.</summary>
+    /// <summary>The max size of the rows in one response to an administrator, in bytes.</summary>
     private const int MaxListed = 100_000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150),
@@ -30,19 +30,19 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
 
     private readonly Dictionary<string, ChangeSource> _sources = [];
 
-    /// <summary>Renewals that wait until all nodes know their leases.</summary>
+    /// <summary>The renewals that are waiting for their leases to be registered on all nodes.</summary>
     private readonly List<(Grant Grant, IActorRef Asker, Instant Since)> _registering = [];
 
-    /// <summary>Mounts that wait for a recall.</summary>
+    /// <summary>The mounts that are waiting for a recall.</summary>
     private readonly Dictionary<ulong, (OpId Op, IActorRef Asker, Instant Since)> _awaiting = [];
 
-    /// <summary>When all nodes were asked last.</summary>
+    /// <summary>When all nodes were last polled.</summary>
     private Instant _askedAt;
 
     private bool _isAskingDue;
 
-    /// <param name="nodes">All members that have directories, also those that can't be reached.</param>
-    /// <param name="clock">One that never jumps.</param>
+    /// <param name="nodes">Returns all members that host directories, including unreachable ones.</param>
+    /// <param name="clock">A monotonic clock.</param>
     public KeeperActor(
         Address self,
         RecallGate gate,
@@ -63,7 +63,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>All changes up to then are counted; null: some node has not answered yet.</summary>
+    /// <summary>The time up to which all changes are known, or null if a node has not replied yet.</summary>
     private Instant? KnownAt =>
         _sources.Values.All(source => source.Last is not null)
             ? _sources.Values.Min(source => source.Last?.Sent)
@@ -117,7 +117,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
         foreach (var gone in _sources.Keys.Except(nodes.Select(NameOf)).ToList())
         {
             _sources.Remove(gone);
-            _book.DropAll(now); // its last changes are not known
+            _book.DropAll(now); // The node's last changes are unknown.
         }
 
         foreach (var node in nodes.Where(node => !_sources.ContainsKey(NameOf(node))))
@@ -143,7 +143,7 @@ internal sealed class KeeperActor : ReceiveActor, IWithTimers
         Advance();
     }
 
-    /// <summary>Answers whoever need not wait any longer.</summary>
+    /// <summary>Replies to the renewals, mounts and nodes that no longer need to wait.</summary>
     private void Advance()
     {
         var (now, knownAt) = (_clock.Now, KnownAt);

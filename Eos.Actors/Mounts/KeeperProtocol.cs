@@ -5,27 +5,27 @@ using Eos.Wire;
 
 namespace Eos.Mounts;
 
-/// <summary>What <see cref="KeeperActor"/> is asked: by its gateway, by other nodes, and by administrators.</summary>
+/// <summary>Defines the lease manager's messages, from its gateway, other nodes and administrators.</summary>
 internal static class KeeperProtocol
 {
     public const string Name = "mounts";
 
-    /// <summary>Within a node. Answered <see cref="Granted"/>.</summary>
+    /// <summary>Renews a mount's leases. It is sent within a node, and the reply is <see cref="Granted"/>.</summary>
     public sealed record Grant(LeaseProtocol.Renewal Renewal, uint Uid, string Host);
 
     public sealed record Granted(string Node, LeaseProtocol.Terms Terms) : INodeReply;
 
-    /// <summary>The changes of a log after the first so many. Answered <see cref="Changes"/>.</summary>
-    /// <param name="Sent">By the clock of the asker.</param>
+    /// <summary>Requests a log's changes after the first <c>Seen</c>. The reply is <see cref="Changes"/>.</summary>
+    /// <param name="Sent">The send time, by the sender's clock.</param>
     public sealed record AskChanges(ulong Log, ulong Seen, Instant Sent)
     {
-        /// <summary>Null: the asker is of an earlier release.</summary>
+        /// <summary>The leases to register, or null if the sender runs an earlier release.</summary>
         public Registration? Leases { get; init; }
     }
 
-    /// <summary>The directories that mounts have leased between two counts of a keeper's log of leases.</summary>
-    /// <param name="Book">The id of that log.</param>
-    /// <param name="Confirmed">The mounts know so many of the node's changes.</param>
+    /// <summary>The directories that mounts leased between two positions of a lease manager's lease log.</summary>
+    /// <param name="Book">The id of the lease log.</param>
+    /// <param name="Confirmed">The number of the receiving node's changes that the mounts have seen.</param>
     public sealed record Registration(
         ulong Book,
         ulong From,
@@ -34,10 +34,10 @@ internal static class KeeperProtocol
         ulong Confirmed
     );
 
-    /// <summary>A change waits for the keeper's mounts.</summary>
+    /// <summary>Makes a lease manager poll immediately, because a change is waiting for its mounts.</summary>
     public sealed record AskNow;
 
-    /// <param name="IsWhole">False: they are forgotten, or it is another log.</param>
+    /// <param name="IsWhole">False if some changes were overwritten or the log id differs.</param>
     public sealed record Changes(
         string Node,
         Instant Sent,
@@ -50,14 +50,14 @@ internal static class KeeperProtocol
         /// <inheritdoc cref="Registration.Book"/>
         public ulong Book { get; init; }
 
-        /// <summary>The node knows so many leases of that log.</summary>
+        /// <summary>The number of leases from the lease log that the node has registered.</summary>
         public ulong Registered { get; init; }
 
-        /// <summary>Changes wait for a confirmation.</summary>
+        /// <summary>Whether any changes are waiting for a confirmation.</summary>
         public bool IsAwaited { get; init; }
     }
 
-    /// <summary>Append only.</summary>
+    /// <summary>An administrator's action on mounts. Only append new values.</summary>
     public enum Deed
     {
         List = 0,
@@ -66,11 +66,11 @@ internal static class KeeperProtocol
         Evict = 3,
     }
 
-    /// <summary>Answered <see cref="Mounts"/>.</summary>
-    /// <param name="Mount">0: all.</param>
+    /// <summary>Applies an action to mounts. The reply is <see cref="Mounts"/>.</summary>
+    /// <param name="Mount">The mount's id, or 0 for all mounts.</param>
     public sealed record Order(Deed Deed, ulong Mount, string Reason);
 
-    /// <param name="Directories">Some of those that it has leases on, if they were asked for.</param>
+    /// <param name="Directories">Some of the mount's leased directories, if they were requested.</param>
     public sealed record Row(
         ulong Mount,
         uint Uid,
@@ -81,7 +81,7 @@ internal static class KeeperProtocol
         ImmutableArray<ulong> Directories
     );
 
-    /// <param name="LeftOut">Mounts for which the message had no room.</param>
+    /// <param name="LeftOut">The number of mounts that did not fit in the message.</param>
     public sealed record Mounts(string Node, ImmutableArray<Row> Rows, ulong LeftOut) : INodeReply;
 
     private static readonly Shape<Row> RowCodec = new(

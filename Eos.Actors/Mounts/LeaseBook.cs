@@ -4,7 +4,7 @@ using static Eos.Api.LeaseProtocol;
 
 namespace Eos.Mounts;
 
-/// <summary>A mount as its node knows it. It belongs to one user: no other renews in its name.</summary>
+/// <summary>Holds a node's state for one mount. Only the user who owns the mount can renew its leases.</summary>
 internal sealed class LeaseHolder(ulong mount, uint uid)
 {
     public ulong Mount => mount;
@@ -17,31 +17,31 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 
     public Instant Heard { get; set; }
 
-    /// <summary>The time between its last two renewals.</summary>
+    /// <summary>The time between the mount's last two renewals.</summary>
     public TimeSpan Pause { get; set; }
 
     public string Eviction { get; set; } = "";
 
     public ulong Epoch { get; set; } = LeaseBook.NewNumber();
 
-    /// <summary>Until then it may rely on its leases without asking.</summary>
+    /// <summary>The time until which the mount may rely on its leases without renewing them.</summary>
     public Instant BindingUntil { get; set; }
 
     /// <inheritdoc cref="PendingRecalls.Suspension"/>
     public Instant SuspendedUntil { get; set; }
 
-    /// <summary>All its leases are among so many of <see cref="LeaseBook.Announced"/>.</summary>
+    /// <summary>The count of <see cref="LeaseBook.Announced"/> that covers all of this mount's leases.</summary>
     public ulong Announced { get; set; }
 
     public HashSet<ulong> Leases { get; } = [];
 
-    /// <summary>Leases that have ended, of which the mount has not been told.</summary>
+    /// <summary>The recalled leases that have not been reported to the mount yet.</summary>
     public List<ulong> Recalled { get; } = [];
 
-    /// <summary>What a repetition of the last renewal is answered.</summary>
+    /// <summary>The last renewal's response, which is returned again on a retry.</summary>
     public (ulong Number, Terms Terms, Instant KnownAt) Last { get; set; } = (0, Terms.None, default);
 
-    /// <summary>Also gives back the room of leases that have ended, which no limit counts.</summary>
+    /// <summary>Clears the recalled leases, and frees the memory of ended leases, which no limit covers.</summary>
     public void ForgetRecalled()
     {
         Recalled.Clear();
@@ -52,8 +52,8 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 }
 
 /// <summary>
-/// The mounts of one node and their leases. Nothing of it is stored: whenever a change may have been missed, a mount
-/// gets a new epoch, and so loses all its leases.
+/// Tracks one node's mounts and their leases in memory. Whenever a change may have been missed, a mount gets a new
+/// epoch and loses all its leases.
 /// </summary>
 internal sealed class LeaseBook
 {
@@ -62,7 +62,7 @@ internal sealed class LeaseBook
         MaxLeases = 500_000,
         MaxRemembered = 65_536;
 
-    /// <summary>For each user but root, who may have a mount on each machine of a farm.</summary>
+    /// <summary>The per-user limits. Root is exempt, since it may have a mount on every machine of a farm.</summary>
     public const int MaxMountsPerUser = MaxMounts / 10,
         MaxLeasesPerUser = MaxLeases / 5;
 
@@ -74,7 +74,7 @@ internal sealed class LeaseBook
 
     private readonly Dictionary<uint, Share> _shares = [];
 
-    /// <summary>The position of the last change of each directory, if that lies above <see cref="_floor"/>.</summary>
+    /// <summary>The position of each directory's last change, if it is above <see cref="_floor"/>.</summary>
     private readonly Dictionary<ulong, ulong> _changed = [];
 
     private ulong _floor;
@@ -83,21 +83,21 @@ internal sealed class LeaseBook
 
     public IReadOnlyCollection<LeaseHolder> Mounts => _mounts.Values;
 
-    /// <summary>The leases that all nodes are told of, since the last <see cref="DropAll"/>.</summary>
+    /// <summary>The log of leases to register on all nodes, since the last <see cref="DropAll"/>.</summary>
     public ChangeLog Announced { get; private set; } = new();
 
-    /// <summary>So many of them are known to all nodes.</summary>
+    /// <summary>The number of announced leases that all nodes have registered.</summary>
     public ulong Registered { get; set; }
 
     public PendingRecalls Recalls { get; } = new();
 
-    /// <summary>The count of the changes that were noted.</summary>
+    /// <summary>The number of changes recorded so far.</summary>
     public ulong Position => _position;
 
-    /// <summary>Random, and not 0.</summary>
+    /// <summary>Returns a random nonzero number.</summary>
     public static ulong NewNumber() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) | 1;
 
-    /// <summary>A renewal has arrived. It confirms the last answer, and its leases are announced.</summary>
+    /// <summary>Accepts a renewal, which confirms the previous response, and announces its new leases.</summary>
     public void Receive(Renewal renewal, uint uid, Instant now)
     {
         if (!_mounts.TryGetValue((renewal.Mount, uid), out var holder) || renewal.Number == holder.Last.Number)
@@ -108,11 +108,11 @@ internal sealed class LeaseBook
             holder.Announced = Announced.Add(new DirectoryId(lease.Directory));
     }
 
-    /// <summary>Whether all nodes know the leases of a mount.</summary>
+    /// <summary>Checks whether all nodes have registered a mount's leases.</summary>
     public bool IsRegistered(ulong mount, uint uid) =>
         !(_mounts.GetValueOrDefault((mount, uid))?.Announced > Registered);
 
-    /// <param name="knownAt">All changes up to then are counted; null: some node has not told of its changes.</param>
+    /// <param name="knownAt">The time up to which all changes are known, or null if a node has not replied.</param>
     public Terms Renew(Renewal renewal, uint uid, string host, Instant now, Instant? knownAt)
     {
         if (!_mounts.TryGetValue((renewal.Mount, uid), out var holder))
@@ -250,7 +250,7 @@ internal sealed class LeaseBook
             _holders.Remove(directory);
     }
 
-    /// <summary>What one user has.</summary>
+    /// <summary>Counts one user's mounts and leases.</summary>
     private sealed class Share
     {
         public int Mounts { get; set; }

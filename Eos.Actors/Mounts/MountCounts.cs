@@ -1,11 +1,11 @@
 namespace Eos.Mounts;
 
-/// <summary>What a node says of its mounts in `ns stat`. Its keeper writes it, and any thread reads it.</summary>
+/// <summary>A node's mount counts for <c>ns stat</c>. The lease manager writes them; any thread reads.</summary>
 internal sealed class MountCounts
 {
     public int Mounts { get; set; }
 
-    /// <summary>Those that renew as often as a mount in use does.</summary>
+    /// <summary>The number of mounts that renew at the rate of a mount in use.</summary>
     public int Active { get; set; }
 
     public int Leases { get; set; }

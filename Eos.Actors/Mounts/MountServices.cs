@@ -3,9 +3,9 @@ using Eos.Kernel;
 
 namespace Eos.Mounts;
 
-/// <summary>What a node runs for the leases of mounts.</summary>
+/// <summary>Holds the services that a node runs for mount leases.</summary>
 internal sealed record MountServices(IActorRef Keeper, RecallGate Gate, MountCounts Counts)
 {
-    /// <summary>Permissions may have changed without a change of any directory.</summary>
+    /// <summary>Recalls the configuration lease, since permissions may change without any directory changing.</summary>
     public Task NoteConfigurationChange() => Gate.NoteChange(new DirectoryId(Api.LeaseProtocol.Configuration));
 }

@@ -3,10 +3,10 @@ using static Eos.Api.LeaseProtocol;
 
 namespace Eos.Mounts;
 
-/// <summary>The recalls of binding leases that the mounts of one node have not confirmed yet.</summary>
+/// <summary>Tracks the recalls of binding leases that one node's mounts have not confirmed yet.</summary>
 internal sealed class PendingRecalls
 {
-    /// <summary>A mount that keeps a change waiting for long has no binding leases for this time.</summary>
+    /// <summary>How long a mount is denied binding leases after it was slow to confirm a recall.</summary>
     public static readonly TimeSpan Suspension = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Slow = BindingTime / 2;
@@ -15,18 +15,18 @@ internal sealed class PendingRecalls
     private readonly Dictionary<LeaseHolder, Recall> _untold = [];
     private readonly Dictionary<LeaseHolder, Recall> _told = [];
 
-    /// <summary>The mounts that must renew to learn of a recall.</summary>
+    /// <summary>The mounts that must renew in order to receive a recall.</summary>
     public IEnumerable<ulong> Untold => _untold.Keys.Select(holder => holder.Mount);
 
-    /// <param name="position">The mount is known to be right only up to there.</param>
+    /// <param name="position">The position up to which the mount is known to be current.</param>
     public void Add(LeaseHolder holder, ulong position, Instant now)
     {
         if (now < holder.BindingUntil && !_untold.ContainsKey(holder))
             _all.Enqueue(_untold[holder] = new Recall(holder, position, now, holder.BindingUntil));
     }
 
-    /// <summary>The mount is about to be answered.</summary>
-    /// <returns>Whether it must confirm that.</returns>
+    /// <summary>Marks the mount's pending recall as sent, just before the response goes out.</summary>
+    /// <returns>Whether the mount must confirm the response.</returns>
     public bool Tell(LeaseHolder holder)
     {
         if (_untold.Remove(holder, out var recall))
@@ -34,14 +34,14 @@ internal sealed class PendingRecalls
         return _told.ContainsKey(holder);
     }
 
-    /// <summary>The mount has had its last answer.</summary>
+    /// <summary>Records that the mount has received its last response.</summary>
     public void Confirm(LeaseHolder holder, Instant now)
     {
         if (_told.Remove(holder, out var recall))
             recall.End(now);
     }
 
-    /// <returns>The position up to which no mount relies on a recalled lease. Null: none does.</returns>
+    /// <returns>The position up to which all recalls are complete, or null if none is pending.</returns>
     public ulong? FindConfirmed(Instant now)
     {
         for (; _all.TryPeek(out var first); _all.Dequeue())
@@ -64,7 +64,7 @@ internal sealed class PendingRecalls
 
         public ulong Position => position;
 
-        /// <summary>From then on the mount relies on no lease, unless it has heard of the recall.</summary>
+        /// <summary>The time at which the mount stops relying on its leases, even if it misses the recall.</summary>
         public Instant Until => until;
 
         public bool HasEnded { get; private set; }

@@ -6,14 +6,14 @@ using static Eos.Mounts.KeeperProtocol;
 namespace Eos.Mounts;
 
 /// <summary>
-/// Lets a change on this node wait until the mounts that have a binding lease on its directory know of it. Keepers
-/// register those directories, and say how far their mounts have confirmed. Safe for concurrent use.
+/// Delays a change on this node until the mounts with a binding lease on its directory have seen it. Lease managers
+/// register the leased directories and report their mounts' confirmations. Thread-safe.
 /// </summary>
-/// <param name="clock">One that never jumps.</param>
-/// <param name="timers">Null: those of the system.</param>
+/// <param name="clock">A monotonic clock.</param>
+/// <param name="timers">The timer source, or null for the system's.</param>
 internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
 {
-    /// <summary>Leases that end without a change stay registered. Beyond this, their keeper starts again.</summary>
+    /// <summary>The max leases per lease manager before it must reset. Released leases stay registered.</summary>
     private const int MaxRegistered = 2 * LeaseBook.MaxLeases;
 
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(1),
@@ -23,7 +23,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
     private readonly ChangeLog _log = new();
     private readonly Dictionary<ulong, Watcher> _watchers = [];
 
-    /// <summary>Counts a change. It may be acknowledged when the task has completed.</summary>
+    /// <summary>Records a change. The change may be acknowledged once the returned task completes.</summary>
     public Task NoteChange(DirectoryId directory)
     {
         lock (_lock)
@@ -62,7 +62,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
         }
     }
 
-    /// <param name="timeout">After that, mounts that have not heard of the change rely on no lease.</param>
+    /// <param name="timeout">The time after which mounts that missed the recall stop relying on leases.</param>
     private Task AwaitAsync(Task confirmed, TimeSpan timeout) =>
         confirmed
             .WaitAsync(timeout + TimerResolution, timers ?? TimeProvider.System)
@@ -73,7 +73,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
                 TaskScheduler.Default
             );
 
-    /// <returns>Null: earlier leases of that keeper are not known, or there are too many.</returns>
+    /// <returns>Null if the lease manager's earlier leases are unknown or it has too many.</returns>
     private Watcher? Register(Registration leases, ulong log, IActorRef keeper)
     {
         var watcher = _watchers.GetValueOrDefault(leases.Book) ?? new Watcher(keeper);
@@ -89,7 +89,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
         return watcher;
     }
 
-    /// <summary>One keeper, until it drops all its leases.</summary>
+    /// <summary>Holds the registrations of one lease manager, until it drops all its leases.</summary>
     private sealed class Watcher(IActorRef keeper)
     {
         private readonly Queue<(ulong Count, ulong Directory, TaskCompletionSource Confirmed)> _waiting = new();
@@ -98,7 +98,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
 
         public ulong Registered { get; set; }
 
-        /// <summary>A change takes its directory out, because it ends all leases on it.</summary>
+        /// <summary>The leased directories. A change removes its directory, because it ends all leases on it.</summary>
         public HashSet<ulong> Leased { get; } = [];
 
         /// <summary>The last change of each directory whose recall is not confirmed yet.</summary>

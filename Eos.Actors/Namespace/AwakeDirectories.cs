@@ -7,7 +7,7 @@ using static Eos.Namespace.KeyCommands;
 
 namespace Eos.Namespace;
 
-/// <summary>Directories of this node that are awake, with their actors. Thread-safe.</summary>
+/// <summary>Tracks this node's active directories and their actors. Thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AwakeDirectories
 {
@@ -17,10 +17,10 @@ public sealed class AwakeDirectories
 
     public bool Has(DirectoryId directory) => _actors.ContainsKey(directory);
 
-    /// <summary>In order of their numbers.</summary>
+    /// <summary>The active directories, ordered by id.</summary>
     public ImmutableArray<DirectoryId> All => [.. _actors.Keys.OrderBy(d => d.Value)];
 
-    /// <param name="holds">Whether this node's session holds, without which the state may be outdated.</param>
+    /// <param name="holds">Checks that this node's session is valid; otherwise the state may be stale.</param>
     internal void Add(DirectoryId directory, IActorRef actor, Func<bool> holds) =>
         _actors[directory] = new Activation(actor, holds);
 
@@ -30,11 +30,11 @@ public sealed class AwakeDirectories
             _actors.TryRemove(KeyValuePair.Create(directory, activation));
     }
 
-    /// <summary>The actor calls this after it has stored the state, and before it tells anybody of it.</summary>
+    /// <summary>Publishes a directory's state. The actor calls this after persisting it and before replying.</summary>
     internal void Publish(DirectoryId directory, IActorRef actor, DirectoryState stored) =>
         Find(directory, actor)?.Stored = stored;
 
-    /// <summary>Answers on the caller's thread, without a message. Null: the directory must be asked.</summary>
+    /// <summary>Reads keys on the caller's thread, or returns null if the query must be sent to the actor.</summary>
     internal KeyPage? Read(ReadKeys query)
     {
         if (
@@ -63,7 +63,7 @@ public sealed class AwakeDirectories
 
         public Func<bool> Holds => holds;
 
-        /// <summary>Null: the actor has not finished a turn yet.</summary>
+        /// <summary>The latest persisted state, or null until the actor has completed a message.</summary>
         public DirectoryState? Stored
         {
             get => Volatile.Read(ref field);

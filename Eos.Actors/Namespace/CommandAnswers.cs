@@ -3,10 +3,10 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>What rules say of a command.</summary>
+/// <summary>Builds the replies and event stamps that rules produce for a command.</summary>
 internal static class CommandAnswers
 {
-    /// <summary>Nothing changes.</summary>
+    /// <summary>Rejects the command without changing anything.</summary>
     public static Decision Refuse(this ICommand c, Errno why, string text) =>
         Decision.Answer(new Refused(c.Directory, c.Call.Op, why, text));
 
@@ -16,6 +16,6 @@ internal static class CommandAnswers
 
     public static Done Done(this ICommand c) => new(c.Directory, c.Call.Op);
 
-    /// <summary>For the events that come of the command.</summary>
+    /// <summary>Creates the stamp for the command's events.</summary>
     public static Stamp StampAt(this ICommand c, Facts facts) => new(c.Call.Op, c.Call.AnsweredBelow, facts.Now);
 }

@@ -19,28 +19,28 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
     internal int Format { get; init; } = Levels.OfThisBuild.Formats.Highest;
 }
 
-/// <summary>Something to do when the events are stored.</summary>
+/// <summary>A side effect that runs after a decision's events are persisted.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Effect
 {
     /// <summary>
-    /// Tell a filesystem to delete replicas. May be lost: repeated by the tick and by the filesystem's sweep.
+    /// Asks a filesystem to delete replicas. If the message is lost, the tick and the filesystem's sweep retry it.
     /// </summary>
     public sealed record DeleteReplicas(FstProtocol.DropReplicas Order) : Effect;
 
-    /// <summary>Tell another directory. May be lost: repeated when the question comes up again.</summary>
+    /// <summary>Sends a command to another directory. If it is lost, it is resent when next needed.</summary>
     public sealed record SendCommand(DirectoryProtocol.ICommand Command) : Effect;
 
     /// <summary>
-    /// Tell the directory that has the hidden file now; if none has, that counts as its answer. May be lost: repeated
-    /// until it is answered.
+    /// Sends a command to the directory that now holds a hard link's hidden file, and treats it as done if there is
+    /// none. It is retried until it is acknowledged.
     /// </summary>
     internal sealed record TellHome(HardLinkProtocol.ForgetLink Command) : Effect;
 
-    /// <summary>Tell another directory about amounts. May be lost: repeated until it is answered.</summary>
+    /// <summary>Sends a totals message to another directory. Reports are retried until acknowledged.</summary>
     public sealed record SendTotals(IForDirectory Message) : Effect;
 
-    /// <summary>A file has arrived where it went: answers that waited for that leave.</summary>
+    /// <summary>Sends the replies that were waiting for a file to arrive in another directory.</summary>
     public sealed record FileArrived(ulong Handover) : Effect;
 }
 
@@ -56,7 +56,7 @@ public sealed record Decision(
 )
 {
     /// <summary>
-    /// The reply waits until this file of the outbox has arrived; null: it leaves when the events are stored.
+    /// The id of the outbox handover that the reply waits for, or null to reply once the events are persisted.
     /// </summary>
     public ulong? Until { get; init; }
 

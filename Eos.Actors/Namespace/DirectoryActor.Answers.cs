@@ -6,15 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>Answers and effects of turns that are stored.</remarks>
+/// <remarks>This part sends replies and runs effects once events are persisted.</remarks>
 public sealed partial class DirectoryActor
 {
-    /// <summary>
-    /// Answers that wait until a file has arrived in another directory, by the number of its leaving.
-    /// </summary>
+    /// <summary>The replies that are waiting for a file to arrive in another directory, by handover id.</summary>
     private readonly Dictionary<ulong, List<(IActorRef Asker, object? Reply, object? Unknown)>> _afterHandover = [];
 
-    /// <summary>Null: none was ever named.</summary>
+    /// <summary>The open writers of this directory's files, or null until one is reported.</summary>
     private OpenWriters? _writers;
 
     /// <summary>Completes when no mount relies on a lease from before the last change.</summary>
@@ -24,7 +22,7 @@ public sealed partial class DirectoryActor
 
     private sealed record SendDrops : INoSerializationVerificationNeeded;
 
-    /// <param name="unknown">What is said instead once the node's session has run out; null: nothing.</param>
+    /// <param name="unknown">The reply to send instead if the node's session has expired, or null.</param>
     private void Answer(IActorRef asker, object? reply, object? unknown, bool isQuery = false)
     {
         if (reply is null)
@@ -38,7 +36,7 @@ public sealed partial class DirectoryActor
             _ = _recall.PipeTo(asker, Self, () => answer);
     }
 
-    /// <summary>Mounts report the files that they have opened under a lease before they confirm its recall.</summary>
+    /// <summary>Sends or queues a deletion. It awaits any recall, during which mounts report open files.</summary>
     private void Drop(FstProtocol.DropReplicas order)
     {
         if ((!_drops.IsGathering && _recall.IsCompleted) || !_drops.TryAdd(order, _state))
@@ -110,11 +108,11 @@ public sealed partial class DirectoryActor
         }
         catch (Kernel.EosException)
         {
-            // the index was not read: the outbox repeats its orders
+            // The index could not be read. The outbox retries the command.
         }
     }
 
-    /// <summary>The actor ends: nobody can say what became of the turns that were not stored.</summary>
+    /// <summary>Replies with Unknown to all outstanding requests when the actor stops.</summary>
     private void AnswerAllUnknown()
     {
         var unknown = _unstored
@@ -127,7 +125,7 @@ public sealed partial class DirectoryActor
         }
     }
 
-    /// <summary>Null: the message is not answered, or its sender asks again without being told.</summary>
+    /// <summary>Returns a message's Unknown reply, or null if the sender expects none or retries anyway.</summary>
     private static object? UnknownOf(object message) =>
         message switch
         {

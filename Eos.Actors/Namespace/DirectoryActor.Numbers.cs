@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace Eos.Namespace;
 
-/// <remarks>What must know all entries: see <see cref="EntryNumbers"/>.</remarks>
+/// <remarks>This part handles requests that need all entries. See <see cref="EntryNumbers"/>.</remarks>
 public sealed partial class DirectoryActor
 {
-    /// <summary>So long after the last use it is forgotten which entry has which number.</summary>
+    /// <summary>How long the id index stays in memory after its last use.</summary>
     private static readonly TimeSpan NumbersKept = TimeSpan.FromSeconds(30);
 
     private readonly Queue<(object Message, IActorRef Asker)> _setAside = new();
@@ -13,8 +13,8 @@ public sealed partial class DirectoryActor
     private sealed record ForgetNumbers;
 
     /// <summary>
-    /// Who looks for entries by number, in a directory of so many pages that all must be read for it, waits for that.
-    /// Nobody else does: others have their turns meanwhile, and what they change is noted.
+    /// Defers a lookup by id until all pages of a large directory have been indexed. Other requests continue in the
+    /// meantime, and their changes are tracked.
     /// </summary>
     private void SetAside(object message, IActorRef asker)
     {
@@ -49,8 +49,8 @@ public sealed partial class DirectoryActor
     }
 
     /// <summary>
-    /// They take memory for each entry, and are wanted in bursts: after the start of a filesystem, or by changes of a
-    /// whole tree.
+    /// Drops the id index if it is unused. It takes memory for every entry and is needed only in bursts: after a
+    /// filesystem starts, or for changes to a whole tree.
     /// </summary>
     private void ForgetIdleNumbers()
     {

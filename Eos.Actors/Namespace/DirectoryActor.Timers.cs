@@ -4,14 +4,14 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>What happens without being asked. Timers run only while there is something to do.</remarks>
+/// <remarks>This part handles background work. Timers run only while work is pending.</remarks>
 public sealed partial class DirectoryActor
 {
     private Instant? _reportsDue;
     private Instant _memoryReported = Instant.Epoch;
     private bool _awaitsQuiet;
 
-    /// <summary>Time has passed since the journal ended at that number.</summary>
+    /// <summary>A timer message for detecting that the journal has not grown beyond this sequence number.</summary>
     private sealed record Quiet(long SequenceNr) : INoSerializationVerificationNeeded;
 
     private void StartTimers()
@@ -40,9 +40,7 @@ public sealed partial class DirectoryActor
             Timers.StartSingleTimer("handovers", new RepeatHandovers(), _parts.Settings.HandoverInterval);
     }
 
-    /// <summary>
-    /// The next look at what is owed to the parent and to children; a nearer one takes the place of a farther one.
-    /// </summary>
+    /// <summary>Schedules the next totals tick, unless an earlier one is already scheduled.</summary>
     private void StartReportTimer()
     {
         var now = _parts.Clock.Now;
@@ -71,7 +69,7 @@ public sealed partial class DirectoryActor
             Enqueue(new Rest());
     }
 
-    /// <summary>Says now and then what the directory uses.</summary>
+    /// <summary>Reports the directory's memory use, at most once per interval.</summary>
     private void ReportMemory()
     {
         var now = _parts.Clock.Now;

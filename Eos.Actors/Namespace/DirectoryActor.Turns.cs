@@ -15,28 +15,28 @@ namespace Eos.Namespace;
 /// </remarks>
 public sealed partial class DirectoryActor
 {
-    /// <summary>Events of the journal that are not part of the state yet, while the directory wakes.</summary>
+    /// <summary>The replayed events that have not been applied to the state yet, during recovery.</summary>
     private readonly Queue<IEvent> _replayed = new();
 
     private readonly Queue<(object Message, IActorRef Asker)> _waiting = new();
 
-    /// <summary>Who asked in turns whose events are under way to the journal, and how to say that it failed.</summary>
+    /// <summary>The senders whose events are being persisted, each with the reply to send on failure.</summary>
     private readonly Queue<(IActorRef Asker, object? Unknown)> _unstored = new();
 
-    /// <summary>A message has had its turn.</summary>
-    /// <param name="Stored">What the journal is given of the events.</param>
+    /// <summary>Holds the result of processing one message.</summary>
+    /// <param name="Stored">The events as they are passed to the journal.</param>
     private sealed record Turn(Decision Decision, PendingReports Reports, List<object> Stored, DirectoryState After)
     {
-        /// <summary>It changes what `stat` says of the directory or of an entry.</summary>
+        /// <summary>Whether the turn changes the <c>stat</c> result of the directory or an entry.</summary>
         public bool IsVisible { get; init; }
 
-        /// <summary>Its answer acknowledges no change that a lease could hide.</summary>
+        /// <summary>Whether the reply acknowledges no change that a lease could hide.</summary>
         public bool IsQuery { get; init; }
 
-        /// <summary>After it the directory keeps its newest state only.</summary>
+        /// <summary>Whether the directory compacts its journal after this turn.</summary>
         public bool IsRest { get; init; }
 
-        /// <summary>The state after it has opens that are not stored with it.</summary>
+        /// <summary>Whether the resulting state has opens that are not persisted yet.</summary>
         public bool IsAhead { get; init; }
     }
 
@@ -61,7 +61,7 @@ public sealed partial class DirectoryActor
         ReportMemory();
     }
 
-    /// <summary>Replayed events become part of the state; false while pages are missing for the next one.</summary>
+    /// <summary>Applies the replayed events. Returns false if the next event needs pages that are not loaded.</summary>
     private bool ApplyReplayed()
     {
         while (_replayed.TryPeek(out var e))
@@ -75,9 +75,7 @@ public sealed partial class DirectoryActor
         return true;
     }
 
-    /// <summary>
-    /// Reads the pages of all events that wait together. What is missing then is read when it is needed.
-    /// </summary>
+    /// <summary>Prefetches the pages of all queued events. Any other pages are read on demand.</summary>
     private void FetchPagesOfReplayed()
     {
         var touched = _replayed.Select(e => e.TouchedIn(_state)).ToList();
@@ -90,7 +88,7 @@ public sealed partial class DirectoryActor
         _pager.Fetch(detached.OfType<EntryPage>());
     }
 
-    /// <summary>False while pages are missing for the turn.</summary>
+    /// <summary>Processes a message. Returns false if it needs pages that are not loaded.</summary>
     private bool TryTurn(object message, IActorRef asker)
     {
         if (message is Stop)
@@ -135,7 +133,9 @@ public sealed partial class DirectoryActor
             PersistAllAsync(events, _ => { });
     }
 
-    /// <summary>What comes of a message: a function of the state, so that it can be asked for again.</summary>
+    /// <summary>
+    /// Computes the result of a message from the state, without side effects, so that it can be retried.
+    /// </summary>
     private Turn Decide(object message)
     {
         var state = _state;
@@ -185,8 +185,8 @@ public sealed partial class DirectoryActor
         {
             TotalsProtocol.ReportTotals m => TotalsRules.HandleReport(_reports, state, m),
             TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(_reports, state, m), Decision.Nothing),
-            TotalsProtocol.ReportDue => (_reports, Decision.Nothing), // waking is enough
-            Condense m => (_reports, Decision.Answer(new Done(m.Directory, m.Op))), // the turn is enough
+            TotalsProtocol.ReportDue => (_reports, Decision.Nothing), // Activation is enough.
+            Condense m => (_reports, Decision.Answer(new Done(m.Directory, m.Op))), // The turn compacts.
             Rest => (_reports, Decision.Nothing),
             TotalsTick => TotalsRules.HandleTick(_reports, state, _parts.Settings.Totals, _parts.Clock.Now),
             IForDirectory m => (_reports, _opens.Decide(state, m, Facts)),
@@ -198,7 +198,7 @@ public sealed partial class DirectoryActor
             _ => throw new InvalidOperationException($"no turn for {message.GetType().Name}"),
         };
 
-    /// <summary>All events of the turn, and all before them, are stored.</summary>
+    /// <summary>Completes a turn once its events and all earlier events are persisted.</summary>
     private void HandleStored(Turn turn)
     {
         var (asker, unknown) = _unstored.Dequeue();

@@ -11,9 +11,9 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// One directory: decides against the newest state, stores, and answers when the events of the decision and all before
-/// them are stored. A failed store stops it; whoever was not answered is told Unknown, and so is whoever would be
-/// answered after the node's session has run out: by then another node may have woken the directory and changed it.
+/// The actor of one directory. It decides on the newest state, persists the events, and replies once they and all
+/// earlier events are stored. A failed write stops the actor, and outstanding requests get Unknown. Replies after the
+/// node's session has expired are also Unknown, because another node may have activated and changed the directory.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
@@ -51,7 +51,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         HandleStorage();
     }
 
-    /// <summary>A directory that is told to sleep first takes a snapshot and deletes what is older.</summary>
+    /// <summary>The steps of passivation. A directory first takes a snapshot and deletes older data.</summary>
     private enum SleepStep
     {
         Awake,
@@ -65,7 +65,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(string entityId, DirectoryParts parts) =>
-        // An expression would be compiled for each directory that wakes.
+        // Avoid the expression overload, which would compile an expression for every activation.
         Akka.Actor.Props.Create<DirectoryActor>(DirectorySharding.DirectoryOf(entityId), parts);
 
     private void RecoverState()
@@ -145,9 +145,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<DirectorySnapshots.Dropped>(d => Warn("pages that nobody needs not deleted", d.Cause));
     }
 
-    /// <summary>
-    /// A rejected write would leave phantoms in the state, and a false answer: the actor ends as with a failed one.
-    /// </summary>
+    /// <summary>Stops the actor, since a rejected write would leave unpersisted state and a false reply.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         Log.Error(cause, "directory {0}: event {1} was rejected by the journal", _id, sequenceNr);
@@ -155,8 +153,8 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     }
 
     /// <summary>
-    /// A restart would reuse the numbers of events that are under way: after a fault the actor ends, before the new
-    /// instance does anything.
+    /// Stops the actor after a fault, before the new instance does anything. A restart would reuse the sequence numbers
+    /// of events in flight.
     /// </summary>
     protected override void PreRestart(Exception reason, object message)
     {
@@ -168,11 +166,11 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     {
         _parts.Awake.Remove(_id, Self);
         if (_unstored.Count > 0)
-            _ = _parts.Changed(_id); // their events may be stored
+            _ = _parts.Changed(_id); // The pending events may have been persisted.
         AnswerAllUnknown();
     }
 
-    /// <summary>Deletes the events that the snapshot of that number has, and older snapshots; 0: nothing.</summary>
+    /// <summary>Deletes the events covered by the given snapshot, and older snapshots. Zero deletes nothing.</summary>
     private void DeleteBefore(long snapshot)
     {
         if (snapshot == 0)
@@ -220,7 +218,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
             Log.Warning("directory {0}: {1}: {2}", _id, what, cause.Message);
     }
 
-    /// <summary>Below 2^62, and far from that of any other activation.</summary>
+    /// <summary>Returns a page key below 2^62 that is far from the keys of any other activation.</summary>
     private static ulong FirstPageKey(OpSource ops) =>
         BitConverter.ToUInt64(ops.Next().Client.ToByteArray(), 8) >> 2 & ~0xffffffUL;
 

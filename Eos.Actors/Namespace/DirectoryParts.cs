@@ -6,10 +6,12 @@ using Eos.Views;
 
 namespace Eos.Namespace;
 
-/// <summary>What a directory needs of the node that it runs on.</summary>
-/// <param name="Directories">The shard region; asked at use, because the region is started after this is made.</param>
-/// <param name="Holds">Whether the node's session holds: asked when an answer is in hand, because only then nobody
-///     else has answered otherwise.</param>
+/// <summary>Holds the dependencies that a directory gets from its node.</summary>
+/// <param name="Directories">Returns the shard region, which starts after this record is created.</param>
+/// <param name="Holds">
+/// Checks that the node's session is valid. It is called just before each reply, to ensure that no other node has taken
+/// over the directory.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectoryParts(
     Func<IActorRef> Directories,
@@ -19,29 +21,29 @@ public sealed record DirectoryParts(
     Func<bool> Holds
 )
 {
-    /// <summary>The journal keeps rows of indexes.</summary>
+    /// <summary>Whether the journal stores index rows.</summary>
     public bool KeepsRows { get; init; }
 
-    /// <summary>Tells <see cref="CrowdedIndex"/> on which nodes filesystems are.</summary>
+    /// <summary>Returns the view in which <see cref="CrowdedIndex"/> finds the node of each filesystem.</summary>
     internal Func<ViewState> View { get; init; } = () => ViewState.Empty;
 
-    /// <summary>Where pages are kept; null: in the snapshot store.</summary>
+    /// <summary>The page store, or null to keep pages in the snapshot store.</summary>
     public IPageStore? Pages { get; init; }
 
-    /// <summary>Bytes of stored pages that a directory keeps in memory.</summary>
+    /// <summary>The max size of the persisted pages that a directory keeps in memory, in bytes.</summary>
     public long MostClean { get; init; } = long.MaxValue;
 
-    /// <summary>Is told of each change of a directory or its entries. The answer waits for the task.</summary>
+    /// <summary>Called on each change of a directory or its entries. The reply waits for the returned task.</summary>
     internal Func<DirectoryId, Task> Changed { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>The directory that has a hidden file with links in others; null: there is no such file.</summary>
+    /// <summary>Finds the directory that holds a hard link's hidden file, or null if the file does not exist.</summary>
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
 
-    /// <summary>The format of the instance, which says what may be stored.</summary>
+    /// <summary>Returns the instance's storage format, which determines what may be stored.</summary>
     internal Func<int> Format { get; init; } = () => Levels.OfThisBuild.Formats.Highest;
 
     public AwakeDirectories Awake { get; init; } = new();
 
-    /// <summary>Who is told what a directory uses, and how often at most.</summary>
+    /// <summary>The actor that receives a directory's memory reports, and the min interval between them.</summary>
     public (IActorRef Keeper, TimeSpan Interval) Memory { get; init; } = (ActorRefs.Nobody, TimeSpan.MaxValue);
 }

@@ -6,13 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What a directory decides: a function of its state, the message and the facts. Here is what holds for all commands;
-/// each command names its own rule (<see cref="ICommand.Decide"/>).
+/// Computes a directory's decisions from its state, the message and the context. This class has the checks common to
+/// all commands; each command supplies its own rule (<see cref="ICommand.Decide"/>).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryRules
 {
-    /// <summary>Judges one message. A repeated command is answered as the first try was.</summary>
+    /// <summary>Decides on one message. A retried command gets the reply of its first attempt.</summary>
     public static Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
         TapeNotices.Add(s, message, VersionModes.Add(s, DecideMessage(s, message, facts)), facts);
 
@@ -32,7 +32,7 @@ public static class DirectoryRules
             _ => throw new InvalidOperationException($"no rule for {message.GetType().Name}"),
         };
 
-    /// <summary>What is due without being asked: opens and locks expire, orders not yet obeyed are repeated.</summary>
+    /// <summary>Runs periodic work: expires opens and locks, and retries unconfirmed commands.</summary>
     public static Decision Tick(DirectoryState s, Facts facts, OpId op)
     {
         var expired = OpenRules.Expired(s, facts.ExpiryTime);
@@ -53,10 +53,10 @@ public static class DirectoryRules
 
     private static Decision DecideCommand(DirectoryState s, ICommand c, Facts facts)
     {
-        // answered by what became of the removal or renaming, in every phase of a directory's life
+        // The reply depends only on the outcome of the removal or rename, in every lifecycle phase.
         if (c is AskRemoved or IMove)
             return c.Decide(s, facts);
-        // a directory that is gone still answers for the files that were removed from it
+        // A removed directory still serves requests for the files that were removed from it.
         if (c is IDetachedCommand)
             return s.Life == Life.Unborn ? Unborn(c) : MoveRules.AwaitNames(s, c, facts) ?? c.Decide(s, facts);
         if (AnswerRepeated(s, c) is { } answered)
@@ -81,10 +81,10 @@ public static class DirectoryRules
             : c.Decide(s, facts);
     }
 
-    /// <summary>What was answered to an earlier try of the same operation; null: there was none.</summary>
+    /// <summary>Returns the reply for a retried operation, or null if this is the first attempt.</summary>
     private static Decision? AnswerRepeated(DirectoryState s, ICommand c)
     {
-        // it comes under the operation that changed the child, which may have been answered by now
+        // ChildIs reuses the id of the operation that changed the child, which may have completed.
         if (c is ChildIs)
             return null;
         var op = c.Call.Op;
@@ -93,7 +93,7 @@ public static class DirectoryRules
         return s.Seen.IsAnswered(op) ? c.Refuse(Errno.Stale, "this operation has been answered before") : null;
     }
 
-    /// <summary>The linked directory whose attributes the command needs and has come without; null: none.</summary>
+    /// <summary>Returns the linked directory whose attributes the command needs but lacks, or null.</summary>
     private static string? FindMissingLink(DirectoryState s, ICommand c)
     {
         var needsLink = c.LinkedAttributes switch
@@ -110,7 +110,7 @@ public static class DirectoryRules
     {
         if (s.Life == Life.Unborn)
             return Decision.Answer(new Unborn(q.Directory, q.Op));
-        // a directory that is gone still answers for the files that were removed from it, and for children that left
+        // A removed directory still serves queries about its removed files and former children.
         if (s.Life == Life.Gone && q is not (LookDetached or ReadReport))
             return Decision.Answer(new Gone(q.Directory, q.Op));
         return MoveRules.AwaitNames(s, q, facts) ?? Decision.Answer(q.Answer(s));

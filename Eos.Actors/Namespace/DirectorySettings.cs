@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Settings of a directory: `eos.namespace` in eos.reference.conf.</summary>
+/// <summary>Holds the settings of directories: <c>eos.namespace</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectorySettings
 {
@@ -50,31 +50,31 @@ public sealed record DirectorySettings
             RestAfter = s.Duration("rest-after"),
         };
 
-    /// <summary>How amounts go up the tree.</summary>
+    /// <summary>The settings for propagating totals up the tree.</summary>
     public required TotalsSettings Totals { get; init; }
 
-    /// <summary>How long an upload may take before its open ends by itself.</summary>
+    /// <summary>How long an upload may take before its open expires.</summary>
     public TimeSpan OpenExpiry { get; }
 
-    /// <summary>After this time a sealed directory asks its parent what became of the removal.</summary>
+    /// <summary>The time after which a sealed directory asks its parent for the outcome of the removal.</summary>
     public TimeSpan SealTimeout { get; }
 
-    /// <summary>Between two looks at opens to expire and orders to repeat.</summary>
+    /// <summary>The interval for expiring opens and retrying commands.</summary>
     public TimeSpan TickInterval { get; }
 
-    /// <summary>A file that goes to another directory is sent again after this time, until it has arrived.</summary>
+    /// <summary>The interval for resending a file that is moving to another directory, until it arrives.</summary>
     public TimeSpan HandoverInterval { get; }
 
-    /// <summary>Permission bits of a new file.</summary>
+    /// <summary>The permission bits of a new file.</summary>
     public int FileMode { get; }
 
-    /// <summary>Files named in one order to a filesystem.</summary>
+    /// <summary>The max number of files in one deletion command to a filesystem.</summary>
     public int OrdersPerTick { get; }
 
-    /// <summary>Events between two snapshots.</summary>
+    /// <summary>The number of events between snapshots.</summary>
     public int SnapshotEvery { get; }
 
-    /// <summary>A directory that has not changed for so long keeps only its newest state; null: never.</summary>
+    /// <summary>The idle time after which a directory compacts its journal, or null for never.</summary>
     internal TimeSpan? RestAfter
     {
         get;

@@ -5,17 +5,16 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Where a directory lives: entity id is its number as sixteen hexadecimal digits, shard a stable hash of the number.
+/// Maps directories to entities and shards. The entity id is the directory id as 16 hex digits, and the shard is a
+/// stable hash of the id.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectorySharding
 {
-    /// <summary>The entity type, part of names and of persistence ids: never changes.</summary>
+    /// <summary>The entity type name. It is part of actor names and persistence ids, and must never change.</summary>
     public const string TypeName = "dir";
 
-    /// <summary>
-    /// The finaliser of SplitMix64, modulo the count: unsigned, the same on every machine and for ever.
-    /// </summary>
+    /// <summary>Returns the SplitMix64 hash of the id modulo the shard count. This must never change.</summary>
     public static int ShardOf(DirectoryId directory, int shards)
     {
         var x = directory.Value + 0x9e3779b97f4a7c15;
@@ -27,14 +26,13 @@ public static class DirectorySharding
     public static DirectoryId DirectoryOf(string entityId) =>
         new(ulong.Parse(entityId, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
 
-    /// <summary>What every name begins with under which a directory's events are stored.</summary>
+    /// <summary>The prefix of every directory's persistence id.</summary>
     public const string PersistenceIds = TypeName + "-";
 
-    /// <summary>Under which name a directory's events are stored.</summary>
     public static string PersistenceIdOf(DirectoryId directory) => PersistenceIds + directory;
 
     /// <summary>
-    /// Whose events are stored under that name: type and shard of the entity; null for what is not of the namespace.
+    /// Returns the entity type and shard of a persistence id, or null if the id does not belong to the namespace.
     /// </summary>
     public static (string Type, string Shard)? ShardOf(string persistenceId, int shards)
     {

@@ -11,13 +11,13 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EosPath
 {
-    /// <summary>Longest name in bytes of UTF-8.</summary>
+    /// <summary>The max length of a name, in UTF-8 bytes.</summary>
     public const int MaxName = 255;
 
-    /// <summary>Longest path in bytes of UTF-8.</summary>
+    /// <summary>The max length of a path, in UTF-8 bytes.</summary>
     public const int MaxPath = 4096;
 
-    /// <summary>Characters of a name that is too long that are shown of it.</summary>
+    /// <summary>The number of characters of an overlong name that an error message shows.</summary>
     private const int Shown = 32;
 
     public static readonly EosPath Root = new([]);
@@ -30,25 +30,25 @@ public sealed class EosPath
 
     public bool IsRoot => Names.Length == 0;
 
-    /// <summary>It was written with a slash at its end, so that it can't be a file.</summary>
+    /// <summary>Whether the path was written with a trailing slash, and so cannot name a file.</summary>
     public bool MustBeDirectory { get; private init; }
 
-    /// <summary>The last component; empty for the root.</summary>
+    /// <summary>The last component, or an empty string for the root.</summary>
     public string Name => IsRoot ? "" : Names[^1];
 
     internal Api.EntryRole Role => Api.EntryRoles.OfPath(Names.AsSpan());
 
-    /// <summary>The directory above; the root's is the root.</summary>
+    /// <summary>The parent directory. The root is its own parent.</summary>
     public EosPath Parent => IsRoot ? this : new EosPath(Names.RemoveAt(Names.Length - 1));
 
-    /// <summary>The directory on the way to here that has so many names.</summary>
+    /// <summary>Returns the ancestor that consists of the first <c>depth</c> components.</summary>
     public EosPath Above(int depth) => new(Names[..depth]);
 
     public EosPath Child(string name) => new(Names.Add(name));
 
     /// <summary>
-    /// Reads an absolute path. Repeated and trailing slashes and `.` vanish, `..` goes up and stops at the root.
-    /// Refuses a relative or empty path, NUL and text that is no Unicode (EINVAL), and what is too long (ENAMETOOLONG).
+    /// Parses an absolute path. Drops <c>.</c> and redundant slashes; <c>..</c> goes up and stops at the root. Returns
+    /// EINVAL for a relative or empty path, NUL or invalid Unicode, and ENAMETOOLONG for an overlong path or name.
     /// </summary>
     public static (EosPath? Path, Refusal? Refusal) Parse(string text)
     {
@@ -61,10 +61,10 @@ public sealed class EosPath
         return Root.Follow(text);
     }
 
-    /// <summary>Reads what <see cref="ToString"/> has written. Renames and mounts make paths of any length.</summary>
+    /// <summary>Parses <c>ToString</c> output without limits: renames and mounts create paths of any length.</summary>
     internal static EosPath OfOwn(string text) => new([.. text.Split('/', StringSplitOptions.RemoveEmptyEntries)]);
 
-    /// <summary>Where a text leads from this directory, as the target of a symbolic link does.</summary>
+    /// <summary>Resolves a path relative to this directory, as for the target of a symbolic link.</summary>
     internal (EosPath? Path, Refusal? Refusal) Follow(string text)
     {
         var names = (text.StartsWith('/') ? Root : this).Names.ToBuilder();
@@ -86,7 +86,7 @@ public sealed class EosPath
         return (new EosPath(names.ToImmutable()) { MustBeDirectory = text.EndsWith('/') }, null);
     }
 
-    /// <summary>Null if a directory may have an entry of this name.</summary>
+    /// <summary>Returns an error if the name is not valid for a directory entry, or null.</summary>
     public static Refusal? CheckName(string name)
     {
         if (name.Length == 0 || name is "." or "..")
@@ -104,7 +104,7 @@ public sealed class EosPath
         };
     }
 
-    /// <summary>Null if a symbolic link may point there.</summary>
+    /// <summary>Returns an error if the text is not a valid symbolic link target, or null.</summary>
     public static Refusal? CheckTarget(string target) =>
         target.Length == 0 || target.Contains('\0')
             ? new Refusal(Errno.Invalid, $"'{target}' is no target for a symbolic link")
@@ -117,7 +117,7 @@ public sealed class EosPath
 
     public override string ToString() => "/" + string.Join('/', Names);
 
-    /// <summary>The text for addresses and capabilities: of a path that is too long, only its last name.</summary>
+    /// <summary>Formats the path for URLs and capabilities. An overlong path keeps only its last name.</summary>
     internal string ToShortString() =>
         ToString() is var whole && Strict.GetByteCount(whole) <= MaxPath ? whole : $"/…/{Name}";
 

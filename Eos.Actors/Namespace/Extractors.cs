@@ -5,8 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Tells sharding where a message for a directory goes.</summary>
-/// <param name="shards">The same on all nodes of the cluster.</param>
+/// <summary>Maps a directory message to its entity and shard.</summary>
+/// <param name="shards">The number of shards, which must be the same on all nodes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DirectoryExtractor(int shards) : IMessageExtractor
 {
@@ -35,7 +35,7 @@ public sealed class DirectoryExtractor(int shards) : IMessageExtractor
     }
 }
 
-/// <summary>All moves of directories go to the one entity.</summary>
+/// <summary>Routes all directory moves to the single mover entity.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MoverExtractor : IMessageExtractor
 {
@@ -48,7 +48,7 @@ public sealed class MoverExtractor : IMessageExtractor
     public string ShardId(string entityId, object? messageHint = null) => entityId;
 }
 
-/// <summary>All questions for numbers go to the one entity.</summary>
+/// <summary>Routes all id requests to the single id allocator entity.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IdExtractor : IMessageExtractor
 {

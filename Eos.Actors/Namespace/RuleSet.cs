@@ -6,16 +6,16 @@ using Eos.Identity;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The rules of one `sys.acl` or `user.acl`. A text may have thousands: a long one is taken apart once, whoever has it,
-/// and of many rules only those are looked at that are about the caller.
+/// The parsed rules of one <c>sys.acl</c> or <c>user.acl</c>. An ACL may have thousands of rules, so long ACLs are
+/// cached and indexed by subject.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RuleSet
 {
-    /// <summary>Of so many rules all are looked at.</summary>
+    /// <summary>The max number of rules that are scanned without an index.</summary>
     private const int Few = 32;
 
-    /// <summary>Characters. Shorter texts are taken apart each time.</summary>
+    /// <summary>The min length of an ACL, in characters, for its parsed form to be cached.</summary>
     private const int Long = 512;
 
     public static readonly RuleSet None = new([]);
@@ -35,7 +35,7 @@ public sealed class RuleSet
 
     public bool IsEmpty => _rules.IsEmpty;
 
-    /// <summary>A text that does not parse was never stored.</summary>
+    /// <summary>Parses a stored ACL. Errors are ignored, because invalid ACLs are never stored.</summary>
     public static RuleSet Parse(string text, bool isUser)
     {
         if (text.Length == 0)
@@ -47,7 +47,7 @@ public sealed class RuleSet
             : OfSystem.GetValue(text, t => ParseUncached(t, false));
     }
 
-    /// <summary>All rules that match the caller, and few others.</summary>
+    /// <summary>Returns all rules that match the caller, and possibly a few others.</summary>
     public ImmutableArray<AclRule> About(Caller caller)
     {
         if (_bySubject is null)

@@ -3,9 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// When the master looks for what directories and files lack: `eos.namespace` in eos.reference.conf.
-/// </summary>
+/// <summary>The intervals of the master's scans for pending namespace work, from <c>eos.namespace</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WakeSettings
 {
@@ -25,12 +23,12 @@ public sealed record WakeSettings
             s.Duration("stripe-interval")
         );
 
-    /// <summary>Between two looks at those that owe a report of their totals.</summary>
+    /// <summary>The interval between scans for directories that have yet to report their totals.</summary>
     public TimeSpan Reports { get; }
 
-    /// <summary>Between two looks at those that have replicas to be deleted.</summary>
+    /// <summary>The interval between scans for directories with replicas to delete.</summary>
     public TimeSpan Deletions { get; }
 
-    /// <summary>Between two looks at files that have too few stripes.</summary>
+    /// <summary>The interval between scans for files that have too few stripes.</summary>
     public TimeSpan Stripes { get; }
 }

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Operations;
 
 /// <summary>
-/// Tasks that an operation has started and not awaited. All run in the operation's own turns. A fault of one is thrown
-/// when the next is started, or at the end.
+/// Tracks tasks that an operation has started but not awaited. They all run on the operation's actor. A task's
+/// exception is rethrown when the next task is started, or at the end.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BackgroundTasks
@@ -17,7 +17,7 @@ public sealed class BackgroundTasks
         _tasks.Add(task);
     }
 
-    /// <summary>Waits until all have ended, also those that are started meanwhile.</summary>
+    /// <summary>Waits for all tasks, including those that are started in the meantime.</summary>
     public async Task WhenAllAsync()
     {
         while (_tasks.Count > 0)
@@ -30,7 +30,7 @@ public sealed class BackgroundTasks
     private static bool HasEnded(Task task)
     {
         if (task.IsCompleted)
-            task.GetAwaiter().GetResult(); // throws its fault
+            task.GetAwaiter().GetResult(); // Rethrows the task's exception.
         return task.IsCompleted;
     }
 }

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>What `ls` and `stat` say of a file or directory.</summary>
+/// <summary>Builds the entries that <c>ls</c> and <c>stat</c> return for files and directories.</summary>
 internal static class EntryListing
 {
     public static Entry ToEntry(string name, FileRecord file) =>

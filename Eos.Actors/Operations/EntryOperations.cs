@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`ln` and `file symlink`.</summary>
+/// <summary>Runs <c>ln</c> and <c>file symlink</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -46,7 +46,7 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
     }
 }
 
-/// <summary>`touch`. Symbolic links are followed.</summary>
+/// <summary>Runs <c>touch</c>, following symbolic links.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TouchOperation(TouchFile request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -59,8 +59,8 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         return await TouchAsync(path, new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File)));
     }
 
-    /// <param name="links">Links that were followed to get to this path.</param>
-    /// <param name="mustExist">The last of them was a hard link.</param>
+    /// <param name="links">The number of links already followed.</param>
+    /// <param name="mustExist">Whether the last link followed was a hard link.</param>
     private async Task<IFinal> TouchAsync(EosPath path, FileId file, int links = 0, bool mustExist = false)
     {
         var (directory, missing) = await KnowAsync(path.Parent, links);
@@ -102,7 +102,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             : OutcomeOf(reply, path);
     }
 
-    /// <summary>Only the file that this request has made: its caller opens it without a further check.</summary>
+    /// <summary>Describes the file only if this request created it, as the caller opens it unchecked.</summary>
     private async Task<IFinal> DescribeAsync(DirectoryId directory, EosPath path) =>
         await AskAsync(Lookup(directory, path.Name)) switch
         {
@@ -115,7 +115,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
 
     private bool IsHeld => request.Opens != default && Facts.Format >= Levels.OfOpenState;
 
-    /// <summary>Whoever creates a file may use it, whatever its mode is.</summary>
+    /// <summary>Holds a new file open for its creator, who may use it regardless of its mode.</summary>
     private async Task<IFinal> HoldAsync(DirectoryRecord directory, EosPath path, FileRecord file)
     {
         var usable = file with { Mode = file.Mode | 0x180 };
@@ -129,7 +129,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         return held with { TakesSettings = !Facts.IsAudited && RewriteRules.TakesSettings(directory, Caller, file) };
     }
 
-    /// <summary>A file that is there is touched without quota.</summary>
+    /// <summary>Checks quota for a new file. Touching an existing file needs none.</summary>
     private async Task<Refusal?> AskQuotaForNewAsync(KnownPlace directory, EosPath path, string space)
     {
         var (exceeded, _) = await AskQuotaAsync(directory, space, 0, path.Name, replaces: false);
@@ -140,7 +140,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     }
 }
 
-/// <summary>`file tag`.</summary>
+/// <summary>Runs <c>file tag</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TagPlaceOperation(TagPlace request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)

@@ -5,11 +5,11 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>Settings of the gateway: `eos.gateway` in eos.reference.conf.</summary>
+/// <summary>The gateway's settings: <c>eos.gateway</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatewaySettings
 {
-    /// <summary>Key of the default space: `on` if `replicas = auto` means two.</summary>
+    /// <summary>The key of the default space that is <c>on</c> if <c>replicas = auto</c> means two replicas.</summary>
     internal const string RedundantKey = "redundant";
 
     private const int MaxByProcessors = 4;
@@ -73,25 +73,25 @@ public sealed record GatewaySettings
         MaxFileSize = (ulong)s.Bytes("max-file-size");
     }
 
-    /// <param name="geotag">Where the node stands, and so, as far as is known, its clients.</param>
+    /// <param name="geotag">The node's location, which is assumed for its clients too.</param>
     public static GatewaySettings From(Settings gateway, string instance, TimeSpan offlineAfter, string geotag = "") =>
         new(gateway, instance, offlineAfter, geotag);
 
-    /// <summary>The name in `/eos/&lt;instance&gt;`.</summary>
+    /// <summary>The instance name, as in <c>/eos/&lt;instance&gt;</c>.</summary>
     public string Instance { get; }
 
-    /// <summary>Of the views: a filesystem silent for longer is not used.</summary>
+    /// <summary>The time without a report after which a filesystem is no longer used.</summary>
     public TimeSpan OfflineAfter { get; }
 
-    /// <summary>Between two readings of the files of users and groups.</summary>
+    /// <summary>The interval at which the user and group files are reloaded.</summary>
     public TimeSpan UsersRefresh { get; }
 
     public TimeSpan PathCacheTtl { get; }
 
-    /// <summary>The same for directories on the way that do not answer.</summary>
+    /// <summary>How long stale cache entries may be used for directories that do not respond.</summary>
     public TimeSpan PathCacheGrace { get; }
 
-    /// <summary>A directory on the way that has not answered for so long is passed by what it said last.</summary>
+    /// <summary>The timeout for a directory on a path, after which its cached entry is used.</summary>
     public TimeSpan PathPatience { get; }
 
     public int PathCacheSize { get; }
@@ -101,27 +101,29 @@ public sealed record GatewaySettings
     public TimeSpan RequestDeadline { get; }
     public TimeSpan RetryInterval { get; }
 
-    /// <summary>A node that has not answered a question to all nodes for so long is left out.</summary>
+    /// <summary>The timeout for a query to all nodes; nodes that have not replied are left out.</summary>
     public TimeSpan NodePatience { get; }
 
     public int WalkWidth { get; }
 
-    /// <summary>The same, of pages, for the directories of one node.</summary>
+    /// <summary>The max number of concurrent page reads of a walk on one node's directories.</summary>
     public int WalkWidthPerNode { get; }
 
-    /// <summary>Parts that a client may have to take; then the walk waits for it.</summary>
+    /// <summary>The max number of unacknowledged response parts before a walk waits for the client.</summary>
     public int WalkWindow { get; }
 
-    /// <summary>About how many bytes a part has.</summary>
+    /// <summary>The approximate size of a response part, in bytes.</summary>
     public int WalkPart { get; }
 
-    /// <summary>After so long a part is sent even if it is small.</summary>
+    /// <summary>The time after which a response part is sent even if it is small.</summary>
     public TimeSpan WalkPause { get; }
 
-    /// <summary>The cleaner of the recycle bin looks so often whether it is time.</summary>
+    /// <summary>The interval at which the recycle bin cleaner checks whether a run is due.</summary>
     public TimeSpan RecycleInterval { get; }
 
-    /// <summary>So many files and directories may a user find at once; 0: as many as there are.</summary>
+    /// <summary>
+    /// The max number of files or directories that one <c>find</c> returns to a user; 0 means no limit.
+    /// </summary>
     public ulong FindFiles { get; }
 
     /// <inheritdoc cref="FindFiles"/>
@@ -129,29 +131,27 @@ public sealed record GatewaySettings
 
     public int IdBlock { get; }
 
-    /// <summary>For so long after its start a gateway may not know all filesystems yet.</summary>
+    /// <summary>The time after startup during which a gateway may not know all filesystems yet.</summary>
     public TimeSpan Learning { get; }
 
-    /// <summary>For so long after a filesystem was lost, what can't do without it is not refused.</summary>
+    /// <summary>How long requests that need a lost filesystem are retried instead of rejected.</summary>
     public TimeSpan LossPatience { get; }
 
-    /// <summary>A data port that has not answered for so long is not waited for.</summary>
+    /// <summary>The timeout for probing a data port.</summary>
     public TimeSpan PortPatience { get; }
 
     public TimeSpan CapabilityLife { get; }
 
-    /// <summary>Where the gateway's clients are taken to stand: replicas near to it are read first.</summary>
+    /// <summary>The assumed location of the gateway's clients; nearby replicas are read first.</summary>
     public string Geotag { get; }
 
-    /// <summary>
-    /// How new files are stored where their directory says nothing: plain if one replica is wanted, else replicas.
-    /// </summary>
+    /// <summary>The default layout of new files: plain for one replica, otherwise replicated.</summary>
     public LayoutChoice Usual { get; }
 
-    /// <summary>One replica is enough as long as there is one node.</summary>
+    /// <summary>Whether new files get one replica while the instance has only one node.</summary>
     public bool StoresOnceAlone { get; }
 
-    /// <summary><see cref="Usual"/> with as many replicas as there are to be now.</summary>
+    /// <summary>Returns <see cref="Usual"/> with the number of replicas that currently applies.</summary>
     public LayoutChoice UsualIn(ViewState view)
     {
         var isRedundant = HasAutomaticReplicas && view.Configuration.IsOn(Usual.Space, RedundantKey);
@@ -163,13 +163,13 @@ public sealed record GatewaySettings
         return isRedundant ? Usual with { Type = LayoutType.Replica, Stripes = 2 } : Usual;
     }
 
-    /// <summary>The number of replicas is left to what the instance got when it was created.</summary>
+    /// <summary>Whether the number of replicas follows the choice made when the instance was created.</summary>
     internal bool HasAutomaticReplicas { get; }
 
-    /// <summary>Other machines can reach this node.</summary>
+    /// <summary>Whether other machines can reach this node.</summary>
     internal bool IsReachable { get; }
 
-    /// <summary>A new instance has POSIX permissions everywhere.</summary>
+    /// <summary>Whether a new instance uses POSIX permissions everywhere.</summary>
     internal bool IsPosix { get; }
 
     public ulong MaxFileSize { get; }

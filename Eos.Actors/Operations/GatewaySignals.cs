@@ -7,11 +7,11 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>What a gateway and its workers say to each other; never leaves the process.</summary>
+/// <summary>The messages between a gateway and its workers. They never leave the process.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewaySignals
 {
-    /// <summary>A worker's next request.</summary>
+    /// <summary>Assigns a request to a worker.</summary>
     internal sealed record Run(
         Operations.Operation Operation,
         OpId Op,
@@ -23,20 +23,20 @@ public static class GatewaySignals
         public bool IsForService { get; init; }
     }
 
-    /// <summary>The client asked again, perhaps from another place: answer there.</summary>
+    /// <summary>Reports that the client has retried, so the response must go to this address.</summary>
     internal sealed record AskedAgain(IActorRef Client);
 
     internal sealed record AskNumber(IdProtocol.Counter Counter);
 
     internal sealed record NumberGiven(IdProtocol.Counter Counter, ulong Number);
 
-    /// <summary>What a worker has read of an index; null: nobody answered in time.</summary>
+    /// <summary>The rows that a worker has read from an index, or null after a timeout.</summary>
     internal sealed record RowsRead(
         TaskCompletionSource<Kv.SystemProtocol.IndexRows?> Question,
         Kv.SystemProtocol.IndexRows? Rows
     );
 
-    /// <summary>A page of the stored directories; null: nobody answered in time.</summary>
+    /// <summary>A page of the list of stored directories, or null after a timeout.</summary>
     internal sealed record DirectoriesListed(OpId Question, Kv.SystemProtocol.LongJournalsFound? Found);
 
     /// <summary>The filesystems whose data ports refuse connections.</summary>
@@ -44,70 +44,65 @@ public static class GatewaySignals
 
     internal sealed record WorkflowEnded(string Job, Workflows.WorkflowOutcome Outcome);
 
-    /// <summary>What a data port has said to that question.</summary>
+    /// <summary>A data port's response to a file length query.</summary>
     internal sealed record LengthAsked(OpId Question, ulong? Length);
 
-    /// <summary>What this node's data server has made of a small file; null: nothing.</summary>
+    /// <summary>The result of a small-file transfer by this node's data server, or null if there is none.</summary>
     internal sealed record Carried(OpId Question, object? Outcome);
 
-    /// <summary>What the group has said to that question.</summary>
+    /// <summary>The metadata store's response to a roster query.</summary>
     internal sealed record RosterRead(OpId Question, Roster.RosterState? Roster);
 
-    /// <summary>
-    /// A worker has answered: its operation, its command's name, how long it took, and why it was refused.
-    /// </summary>
+    /// <summary>Reports that a worker has finished a request, with its command, duration and errno.</summary>
     internal sealed record Finished(OpId Op, string Command, TimeSpan Took, bool IsDone, Errno Why = Errno.None)
     {
         /// <summary>The worker, if it is free for another request.</summary>
         public IActorRef? Worker { get; init; }
     }
 
-    /// <summary>Read the files of users and groups.</summary>
+    /// <summary>Triggers a reload of the user and group files.</summary>
     internal sealed record ReadUsers;
 
-    /// <summary>What the system says of a caller.</summary>
-    /// <param name="User">Null: it knows nobody with that number.</param>
-    /// <param name="IsAnswer">False: it has not answered in time.</param>
+    /// <summary>The result of looking up a caller in the system's user database.</summary>
+    /// <param name="User">The user, or null if the uid is unknown.</param>
+    /// <param name="IsAnswer">False if the lookup timed out.</param>
     internal sealed record UserLookedUp(uint Uid, SystemUser? User, bool IsAnswer);
 
-    /// <summary>Ask again for what was not answered.</summary>
+    /// <summary>Triggers a retry of unanswered queries.</summary>
     internal sealed record Repeat;
 
     /// <summary>
-    /// A node leaves the cluster: what its directories were asked is asked again, where they are now.
+    /// Reports that a node is leaving the cluster, so pending queries to its directories are sent again.
     /// </summary>
     internal sealed record NodeGone;
 
-    /// <summary>The timeout with a directory's answer is over.</summary>
+    /// <summary>Signals that a query to a directory has timed out.</summary>
     internal sealed record StopWaiting(DirectoryId Directory, OpId Op);
 
-    /// <summary>The timeout with nodes is over: what has come is all.</summary>
+    /// <summary>Signals that a query to nodes has timed out; the replies so far are the result.</summary>
     internal sealed record NodesTimeout;
 
-    /// <summary>The same with filesystems.</summary>
+    /// <summary>Signals that orders to filesystems have timed out.</summary>
     internal sealed record OrdersTimeout;
 
     /// <summary>
-    /// Runs an operation as root for a service of this node, which is told the answer. Limits and rules of access are
-    /// for clients; services have limits of their own.
+    /// Runs an operation as root for a local service, which receives the response. Client limits and access rules do
+    /// not apply; services have their own limits.
     /// </summary>
-    /// <param name="Command">Its name in the statistics; empty: it is not counted.</param>
+    /// <param name="Command">The name in the statistics, or empty to not count the operation.</param>
     internal sealed record RunForService(
         OpId Op,
         string Command,
         Func<GatewayProtocol.Head, OperationFacts, Operation> Create
     ) : INoSerializationVerificationNeeded;
 
-    /// <summary>
-    /// Counters of commands, answered <see cref="Counts"/>; those that were asked for are then forgotten, if that is
-    /// wanted.
-    /// </summary>
+    /// <summary>Requests the command counters, optionally resetting them. The reply is <see cref="Counts"/>.</summary>
     public sealed record ReadCounts(bool ByOwner, bool ByApp, bool Forget);
 
     public sealed record Counts(ImmutableArray<GatewayProtocol.AdminRecord> Records);
 
     /// <summary>
-    /// Asks the gateway whether it serves; answered <see cref="Serves"/>. For health checks in the same process.
+    /// Asks whether the gateway is serving, for in-process health checks. The reply is <see cref="Serves"/>.
     /// </summary>
     public sealed record AreYouServing;
 

@@ -20,20 +20,20 @@ namespace Eos.Operations;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IOperationContext
 {
-    /// <summary>Questions to directories that are not answered yet.</summary>
+    /// <summary>The number of outstanding queries to directories.</summary>
     int OpenQuestions { get; }
 
     /// <summary>
-    /// Asks a directory, with the same operation id until it has answered for good: never
+    /// Sends a message to a directory, retrying with the same operation id while the reply is
     /// <see cref="DirectoryProtocol.Unknown"/>.
     /// </summary>
-    /// <param name="patience">After this time the answer is null. Null: it is waited for without end.</param>
+    /// <param name="patience">The timeout after which null is returned, or null to wait indefinitely.</param>
     Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null);
 
-    /// <summary>Says something to a directory once. Whether it arrives does not matter.</summary>
+    /// <summary>Sends a message to a directory once, without a delivery guarantee.</summary>
     void TellDirectory(IForDirectory message);
 
-    /// <summary>Completes after the next answer of a directory, when whoever asked for it has gone on.</summary>
+    /// <summary>Completes after the next reply from a directory has been processed by its requester.</summary>
     Task NextAnswerAsync();
 
     /// <summary>
@@ -41,21 +41,20 @@ public interface IOperationContext
     /// </summary>
     internal void NoteProgress() { }
 
-    /// <summary>Asks this node's master actor.</summary>
+    /// <summary>Sends a request to this node's master actor.</summary>
     Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request);
 
-    /// <summary>Asks this node's actor of the configuration.</summary>
+    /// <summary>Sends a request to this node's configuration actor.</summary>
     Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request);
 
-    /// <summary>The nodes of the instance, as the group has them now.</summary>
-    /// <returns>Null: it does not answer.</returns>
+    /// <summary>Reads the current roster from the metadata store. Returns null if the store does not respond.</summary>
     internal Task<RosterState?> ReadRosterAsync() => Task.FromResult<RosterState?>(null);
 
-    /// <summary>Has a directory moved into another. Repeated until it is answered.</summary>
+    /// <summary>Moves a directory to another parent, retrying until there is a reply.</summary>
     Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order);
 
-    /// <summary>Reads rows of an index whose keys begin with a prefix, after a key.</summary>
-    /// <returns>Null: the instance keeps no rows.</returns>
+    /// <summary>Reads index rows with a key prefix, starting after a key.</summary>
+    /// <returns>Null if the instance has no indexes.</returns>
     Task<SystemProtocol.IndexRows?> ReadRowsAsync(
         string index,
         ReadOnlyMemory<byte> prefix,
@@ -63,15 +62,15 @@ public interface IOperationContext
         int limit
     );
 
-    /// <summary>The persistence ids of directories behind that one, slot by slot, also of removed ones.</summary>
-    /// <returns>Null: they are not stored in a group.</returns>
+    /// <summary>Lists the persistence ids of directories, also removed ones, in slot order after an id.</summary>
+    /// <returns>Null if directories are not in a metadata store.</returns>
     internal Task<SystemProtocol.LongJournalsFound?> ListDirectoriesAsync(string after) =>
         Task.FromResult<SystemProtocol.LongJournalsFound?>(null);
 
-    /// <summary>Asks the actor of that name below `/user` on every node.</summary>
-    /// <param name="isEnough">With such an answer no other is waited for. Null: all are.</param>
-    /// <param name="onlyHere">Of all nodes only this one.</param>
-    /// <returns>What was answered in time.</returns>
+    /// <summary>Sends a request to the named actor under <c>/user</c> on every node.</summary>
+    /// <param name="isEnough">Ends the wait at a matching reply; if null, all replies are awaited.</param>
+    /// <param name="onlyHere">Whether to query only this node.</param>
+    /// <returns>The replies that arrived in time.</returns>
     Task<ImmutableArray<INodeReply>> AskNodesAsync(
         string actor,
         object message,
@@ -80,38 +79,37 @@ public interface IOperationContext
         bool onlyHere = false
     );
 
-    /// <summary>Reads the gateway's counters of commands.</summary>
+    /// <summary>Reads the gateway's command counters.</summary>
     Task<GatewaySignals.Counts> ReadCountsAsync(GatewaySignals.ReadCounts request);
 
-    /// <summary>A number that no file or directory has had yet.</summary>
+    /// <summary>Allocates a new file or directory id.</summary>
     Task<ulong> NextNumberAsync(IdProtocol.Counter counter);
 
-    /// <summary>Has the allocator never give the numbers up to one.</summary>
+    /// <summary>Reserves the ids up to a value, so that they are never allocated.</summary>
     Task<IdProtocol.Reserved> ReserveNumbersAsync(IdProtocol.Reserve request);
 
-    /// <summary>Asks data ports whether they answer.</summary>
-    /// <returns>The filesystems whose ports refuse connections.</returns>
+    /// <summary>Probes data ports. Returns the filesystems whose ports refuse connections.</summary>
     Task<ImmutableArray<FsId>> FindRefusingAsync(ImmutableArray<ReplicaPlace> places);
 
-    /// <summary>Asks a data port for the length that it has answered to the open writers of a file.</summary>
-    /// <returns>Null: it does not say.</returns>
+    /// <summary>Queries a data port for the file length that it has acknowledged to open writers.</summary>
+    /// <returns>Null if it does not report one.</returns>
     internal Task<ulong?> AskAnsweredLengthAsync(ReplicaPlace place, string capability) =>
         Task.FromResult<ulong?>(null);
 
-    /// <summary>Has this node's data server read or write a small file.</summary>
-    /// <returns>Null: there is none, or it has failed.</returns>
+    /// <summary>Reads or writes a small file through this node's data server.</summary>
+    /// <returns>Null if the node has no data server or the transfer failed.</returns>
     internal Task<T?> CarryAsync<T>(Func<Transfers.CarriedFiles, Task<T?>> use) => Task.FromResult(default(T));
 
-    /// <summary>Runs a synchronous action on this node, once for its id.</summary>
+    /// <summary>Runs a synchronous workflow action on this node, at most once per job id.</summary>
     internal Task<WorkflowOutcome> RunWorkflowAsync(WorkflowJob job) =>
         Task.FromResult(WorkflowOutcome.Failed(Errno.NotSupported, "this gateway runs no actions"));
 
-    /// <summary>Gives orders to filesystems. They are not answered.</summary>
+    /// <summary>Sends orders to filesystems without waiting for replies.</summary>
     void Order(ImmutableArray<FstProtocol.IOrder> orders);
 
-    /// <summary>Gives orders, and repeats each until its filesystem has answered.</summary>
-    /// <param name="timeout">What has no result by then is pending, and goes on. Null: all are waited for.</param>
-    /// <returns>The results in the order of the orders.</returns>
+    /// <summary>Sends orders to filesystems, retrying each until it is answered.</summary>
+    /// <param name="timeout">When unfinished orders are returned as pending (they continue); null for never.</param>
+    /// <returns>One result per order, in the same sequence.</returns>
     internal Task<ImmutableArray<OrderResult>> OrderAsync(ImmutableArray<ReplicaOrder> orders, TimeSpan? timeout = null)
     {
         Order([.. orders]);
@@ -120,6 +118,6 @@ public interface IOperationContext
         ]);
     }
 
-    /// <summary>Sends the client a part of the answer. Waits if the client has not taken the parts before it.</summary>
+    /// <summary>Sends part of the response to the client. Waits if the client has not consumed earlier parts.</summary>
     Task SendPartAsync(TreePart part);
 }

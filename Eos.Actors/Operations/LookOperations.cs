@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// One page of `ls`. The way there is in memory after the first page, so that each further one is one question: over
-/// slow links that is what a long listing costs.
+/// Returns one page of <c>ls</c>. The path is cached after the first page, so each further page takes one query, which
+/// is the main cost of a long listing over a slow link.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ListOperation(List request, VirtualIdentity who, OperationFacts facts)
@@ -40,7 +40,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         return new Listing(Op, [.. (await WithSharedAsync(page)).Select(entry => Row(entry, known))], page.More);
     }
 
-    /// <summary>The entries of the page, with their files in place of hard links.</summary>
+    /// <summary>Returns the page's entries, with hard links replaced by their target files.</summary>
     private async Task<IEnumerable<DirectoryEntry>> WithSharedAsync(DirectoryProtocol.Page page)
     {
         if (!page.Entries.Any(entry => entry is FileEntry { File.IsHardLink: true }))
@@ -50,13 +50,13 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         foreach (var some in page.Entries.Chunk(Facts.Settings.WalkWidth))
             shown.AddRange(await Task.WhenAll(some.Select(entry => Shared.ShowAsync(page.Directory, entry))));
 
-        // the last name says where the next page begins
+        // Keep the last entry, because its name is the cursor for the next page.
         if (page.More)
             shown[^1] ??= page.Entries[^1];
         return shown.OfType<DirectoryEntry>();
     }
 
-    /// <summary>A file is listed as a page of its own.</summary>
+    /// <summary>Lists a single file as a page with one entry.</summary>
     private async Task<IFinal> ListFileAsync(EosPath path)
     {
         var (found, end) = await FindAsync(path);
@@ -66,7 +66,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         return new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
     }
 
-    /// <summary>Each sub-directory of the page says what it knows of itself.</summary>
+    /// <summary>Queries each subdirectory on the page for its current record and totals.</summary>
     private async Task<Dictionary<DirectoryId, DirectoryProtocol.Found>> LookIntoAsync(DirectoryProtocol.Page page)
     {
         var replies = await AskAllAsync(page.Entries.OfType<ChildEntry>().Select(child => Lookup(child.Id, "")));
@@ -90,7 +90,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         };
 }
 
-/// <summary>`stat`. The length of a file is with what was answered to its open writers.</summary>
+/// <summary>Implements <c>stat</c>. A file's size includes acknowledged writes that are not yet committed.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -108,7 +108,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
                 var longer = open.Record with { Content = open.Record.Content with { Size = answered } };
                 return new Status(Op, path.ToString(), EntryListing.ToEntry(open.Entry.Name, longer));
             }
-            (found, end) = await FindAsync(path, follow: true); // the writer may have committed meanwhile
+            (found, end) = await FindAsync(path, follow: true); // The writer may have committed since.
         }
         if (end is not null)
             return end;
@@ -119,7 +119,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
     }
 }
 
-/// <summary>`fileinfo`: the whole record.</summary>
+/// <summary>Implements <c>fileinfo</c>, which returns the full record of a file or directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InformOperation(Inform request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)

@@ -6,13 +6,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`mkdir` and `mkdir -p`: the parent's entry is the moment it happens, then the child is begun.</summary>
-/// <remarks>The answer does not wait for that. Whoever finds the child unborn begins it from its seed.</remarks>
+/// <summary>Implements <c>mkdir [-p]</c>. The directory exists once its parent has the entry.</summary>
+/// <remarks>The response does not wait for the child, which is initialized on first use if necessary.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    /// <summary>Its caller has other directories send to the new one, and those do not begin it.</summary>
+    /// <summary>Whether to wait for initialization, as messages from other directories do not trigger it.</summary>
     internal bool WaitsForChild { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -31,7 +31,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         return await MakeMissingAsync(path, isLast: true);
     }
 
-    /// <summary>For `-p`: what is there is as good as made.</summary>
+    /// <summary>Creates a directory for <c>-p</c>, where an existing directory counts as success.</summary>
     private async Task<IFinal> MakeMissingAsync(EosPath path, bool isLast)
     {
         var (_, end) = await ResolveAsync(path);
@@ -40,7 +40,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         if (end is not Refused { Why: Errno.NoEntry })
             return end;
         var made = await MakeAsync(path, isLast);
-        return made is Refused { Why: Errno.Exists } ? new Done(Op) : made; // somebody else was faster
+        return made is Refused { Why: Errno.Exists } ? new Done(Op) : made; // Another client created it first.
     }
 
     private async Task<IFinal> MakeAsync(EosPath path, bool isLast)

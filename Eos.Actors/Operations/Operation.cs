@@ -18,11 +18,11 @@ namespace Eos.Operations;
 public abstract class Operation(Head head, VirtualIdentity who, OperationFacts facts)
     : DirectoryClient(head, who, facts)
 {
-    /// <summary>Where the client is. Without a geotag of its own, it is beside the node that it has asked.</summary>
+    /// <summary>The client's geotag. Defaults to that of the node that received the request.</summary>
     private protected string Geotag =>
         Who.Geotag.Length > 0 ? Who.Geotag : Facts.ForwardedFrom ?? Facts.Settings.Geotag;
 
-    /// <summary>Does all that the request asks for.</summary>
+    /// <summary>Executes the request.</summary>
     public Task<IFinal> RunAsync(IOperationContext context)
     {
         Context = context;
@@ -32,20 +32,18 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     protected abstract Task<IFinal> RunAsync();
 
     /// <summary>
-    /// The path that a text of the request has turned out to mean, for the audit log. Null: the text itself.
+    /// Returns the path that a request argument resolved to, for the audit log, or null to log it unchanged.
     /// </summary>
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
 
-    /// <summary>
-    /// What to tell a directory about its bucket. Null: it lies in none with versions. Opens and renames store that.
-    /// </summary>
+    /// <summary>Returns the bucket rules to store with an open or rename, or null outside a versioned bucket.</summary>
     private protected BucketRules? RulesOf(KnownPlace directory) =>
         directory.Bucket is { } bucket && Facts.Format >= Levels.OfEntryRoles
             ? BucketRules.Of(bucket, Facts.Now)
             : null;
 
     /// <summary>
-    /// EXDEV if an entry would cross the border of a tree. Uploads and versions lie in none, and may come.
+    /// Returns EXDEV if an entry would cross the boundary of a closed tree. Uploads and versions are exempt.
     /// </summary>
     private protected Refusal? CheckTreeBorder(EosPath from, DirectoryRecord source, DirectoryRecord target) =>
         source.Tree != target.Tree
@@ -57,13 +55,13 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             ? new Refusal(Errno.CrossDevice, $"{from}: would cross the border of a tree: copy it instead")
             : null;
 
-    /// <summary>An open file is not followed once it has become a version, or has gone to the recycle bin.</summary>
+    /// <summary>Checks whether an open file counts as removed: it is now a version or in the recycle bin.</summary>
     private protected bool IsRemovedForHolders(EosPath path) =>
         path.Role.IsFileHistory()
         || path.Role.IsObjectHistory()
         || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 
-    /// <summary>An earlier version of a key also needs the permission to read the current one.</summary>
+    /// <summary>Checks read access. An earlier version of a key also requires access to the current one.</summary>
     private protected async Task<Refusal?> CheckReadAsync(DirectoryProtocol.Found found)
     {
         var denied = AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry);
@@ -77,8 +75,8 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     }
 
     /// <summary>
-    /// Which of the wanted rights a mount keeps while it has a file open. A file that is written once, and one whose
-    /// reads a workflow must allow, are checked at each request.
+    /// Returns the requested rights that a mount keeps while it has a file open. Write-once files, and files whose
+    /// reads need a workflow's approval, are checked on every request instead.
     /// </summary>
     private protected async Task<MountProtocol.Rights> FindLastingRightsAsync(
         Head head,
@@ -105,10 +103,10 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     }
 
     /// <summary>
-    /// Replaces a hard link in a versioned bucket with a copy of its file, before it becomes an earlier version or is
-    /// locked. Its other names could change it otherwise.
+    /// Replaces a hard link in a versioned bucket with a copy of its file before it becomes an earlier version or is
+    /// locked. Otherwise it could still be changed through its other links.
     /// </summary>
-    /// <returns>False: the entry is no such link, or the caller may not read and replace it.</returns>
+    /// <returns>False if the entry is not such a link, or the caller may not read and replace it.</returns>
     private protected async Task<Result<bool>> UnshareAsync(KnownPlace directory, DirectoryEntry? entry)
     {
         if (
@@ -145,7 +143,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         return reply is DirectoryProtocol.Done ? true : Refuse(reply, directory.Path.Child(link.Name));
     }
 
-    /// <summary>Puts a delete marker on the earlier versions of a key whose file has left.</summary>
+    /// <summary>Adds a delete marker above a key's earlier versions after its file was moved or removed.</summary>
     private protected async Task MarkDeletedAsync(DirectoryId directory, string name)
     {
         var key = EntryRoles.VisibleName(name);
@@ -161,8 +159,8 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         await ChangeWithOwnIdAsync(call => new KeyCommands.AlterKey(directory, call, key, change, marker));
     }
 
-    /// <summary>Makes a change where the link leads that it has met.</summary>
-    /// <param name="change">Gets a path, the links that were followed to it, and whether a file must be there.</param>
+    /// <summary>Follows a link that a change has encountered, and repeats the change at the link's target.</summary>
+    /// <param name="change">Takes the path, the number of links followed, and whether the file must exist.</param>
     private protected async Task<IFinal> GoOnAtAsync(
         Place place,
         EosPath path,
@@ -181,7 +179,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     }
 
     /// <summary>
-    /// Where the uncommitted bytes of open writers end on a filesystem. 0: it has none; null: it is silent.
+    /// Returns the end offset of uncommitted writes on a filesystem: 0 if none, or null if it does not respond.
     /// </summary>
     private protected async Task<ulong?> AskAnsweredLengthAsync(FoundFile file, FsId fs)
     {
@@ -202,8 +200,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     }
 
     /// <summary>
-    /// The directories in which a walk goes on that was cut off: all names up to the last one that was told are passed
-    /// over.
+    /// Rebuilds the directory stack of an interrupted walk, so that it resumes after the last reported path.
     /// </summary>
     private protected async Task<List<TreeNode>> FindWayAsync(EosPath path, DirectoryId top, string after)
     {

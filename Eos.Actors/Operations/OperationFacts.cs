@@ -26,31 +26,31 @@ public sealed record OperationFacts(
 {
     public Instant Now => Clock.Now;
 
-    /// <summary>For changes of the gateway's own.</summary>
+    /// <summary>Operation ids for changes that the gateway makes on its own behalf.</summary>
     public OwnOperationIds OwnIds { get; init; } = new();
 
-    /// <summary>The gateway has just started: what it does not know may be there.</summary>
+    /// <summary>Whether the gateway has just started, so that its view may still be incomplete.</summary>
     public bool IsLearning { get; init; }
 
-    /// <summary>The configuration of the instance, the newest that this node knows.</summary>
+    /// <summary>The latest instance configuration that this node has received.</summary>
     public Func<InstanceState> Instance { get; init; } = () => InstanceState.Empty;
 
-    /// <summary>Users and groups as this node has them.</summary>
+    /// <summary>This node's copy of the users and groups.</summary>
     public Func<UserBook> Users { get; init; } = () => UserBook.Empty;
 
     /// <summary>The secret that signs tokens.</summary>
     public Func<byte[]> TokenKey { get; init; } = () => [];
 
-    /// <summary>The secret of tokens that count too while keys are changed; null: there is none.</summary>
+    /// <summary>A second token secret that is also accepted during key rotation, or null.</summary>
     internal Func<byte[]?> OtherTokenKey { get; init; } = () => null;
 
-    /// <summary>The keys whose capabilities count; null: none does.</summary>
+    /// <summary>The keys whose capabilities are accepted, or null if there are none.</summary>
     internal Func<Fst.CapabilityKeys?> SigningKeys { get; init; } = () => null;
 
-    /// <summary>The nodes of the instance, some moments ago; null: it keeps no roster.</summary>
+    /// <summary>A recent copy of the node roster, or null if the instance keeps no roster.</summary>
     internal Func<RosterState?> Roster { get; init; } = () => null;
 
-    /// <summary>The format of the instance: every node knows what it allows.</summary>
+    /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
     internal int Format => Roster()?.Format ?? Levels.OfThisBuild.Formats.Highest;
 
     internal FileCensus Census { get; init; } = new();
@@ -62,44 +62,44 @@ public sealed record OperationFacts(
     /// <inheritdoc cref="DeletionPause.ExpiryTime"/>
     internal Instant ExpiryTime => Deletion.ExpiryTime(Now);
 
-    /// <summary>The directories that can be read without a message; null: none can.</summary>
+    /// <summary>The active directories that can be read without sending a message, or null.</summary>
     internal Namespace.AwakeDirectories? Awake { get; init; }
 
     internal SmallUploadTurns SmallTurns { get; init; } = new();
 
-    /// <summary>The keys that data ports with TLS show.</summary>
+    /// <summary>The public key fingerprints of the data ports that use TLS.</summary>
     internal Func<KeyPins> ServerKeys { get; init; } = () => default;
 
-    /// <summary>Where the caller is sent with what is refused here, by the rules of access; null: nowhere.</summary>
+    /// <summary>Returns the redirect that the access rules define for an error code, or null.</summary>
     public Func<Errno, AccessRedirect?> Elsewhere { get; init; } = _ => null;
 
-    /// <summary>Nobody sees nothing that lies so deep or deeper.</summary>
+    /// <summary>The path depth at and below which the user <c>nobody</c> has no access.</summary>
     public int PublicAccessLevel { get; init; } = VidBook.UsualPublicAccessLevel;
 
-    /// <summary>Who has asked this gateway lately. For the gateway's own turn, not for operations.</summary>
+    /// <summary>The gateway's recent clients. Only the gateway actor may call this, not operations.</summary>
     public Func<ImmutableArray<SessionView>> Sessions { get; init; } = () => [];
 
-    /// <summary>How the endpoints of routes are.</summary>
+    /// <summary>The status of the route endpoints.</summary>
     public Func<EndpointStandings> Endpoints { get; init; } = () => EndpointStandings.None;
 
     internal VidBook Vid { get; init; } = VidBook.Usual;
 
     internal AccessBook Access { get; init; } = AccessBook.Empty;
 
-    /// <summary>The geotag of the node that has forwarded the request. Null: the client has asked this node.</summary>
+    /// <summary>The geotag of the node that forwarded the request, or null if the client sent it directly.</summary>
     internal string? ForwardedFrom { get; init; }
 
-    /// <summary>The audit log wants to hear of files that were written.</summary>
+    /// <summary>Whether the audit log is enabled, so that completed writes must be reported.</summary>
     internal bool IsAudited { get; init; }
 
     public ShardLocations Locations { get; init; } = new(ShardLocations.UsualShards);
 
     public PlacementFacts Placement { get; init; } = new(Settings.OfflineAfter);
 
-    /// <summary>Filesystems for new files, as they are now.</summary>
+    /// <summary>The filesystems that are currently candidates for new files.</summary>
     public ImmutableArray<Candidate> Candidates => Placement.Candidates(View(), Now);
 
-    /// <summary>The same of only these.</summary>
+    /// <summary>Returns the placement candidates among the given filesystems.</summary>
     internal IEnumerable<Candidate> CandidatesAmong(IEnumerable<FsId> filesystems) =>
         ViewRules.Candidates(View(), filesystems, Now, Settings.OfflineAfter);
 
@@ -109,13 +109,13 @@ public sealed record OperationFacts(
         IReadOnlyCollection<FsId> unreachable
     ) => Placement.ChooseForUpload(View(), Now, request, unreachable);
 
-    /// <summary>The filesystems of files, as they are now. Only the master knows whose grace time is over.</summary>
+    /// <summary>The current state of file locations. Only the master tracks expired grace periods.</summary>
     internal Places Places => new(View(), Now, Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
 
-    /// <summary>By which keys a client knows the data port of a place. None: it is reached in the clear.</summary>
+    /// <summary>Returns the keys that authenticate a location's data port, or none if it is unencrypted.</summary>
     internal KeyPins KeysOf(Fst.ReplicaPlace place) => place.IsEncrypted ? ServerKeys() : new KeyPins("");
 
-    /// <summary>What a token says, if it is genuine and counts now.</summary>
+    /// <summary>Verifies a token's signature and validity, and returns its contents.</summary>
     internal TokenCheck OpenToken(string text)
     {
         var generation = TokenRules.GenerationOf(View().Configuration);
@@ -125,13 +125,13 @@ public sealed record OperationFacts(
             : check;
     }
 
-    /// <summary>The same for a macaroon.</summary>
+    /// <summary>Verifies a macaroon's signature and validity, and returns its contents.</summary>
     internal MacaroonCheck OpenMacaroon(string text) =>
         SigningKeys() is { } keys
             ? MacaroonRules.Open(text, keys, TokenRules.GenerationOf(View().Configuration), Now)
             : new MacaroonCheck(null, new Refusal(Errno.NotPermitted, "no key signs macaroons here"));
 
-    /// <summary>How a file is stored of which its client says nothing, in a directory with these attributes.</summary>
+    /// <summary>Builds the layout query for a file without client options, given its directory's attributes.</summary>
     public LayoutQuestion QuestionOf(IReadOnlyDictionary<string, string> attributes) =>
         new(Settings.UsualIn(View()), RequestOptions.None, attributes, Placement.Spaces(View(), Now), MayPass: false);
 }

@@ -7,10 +7,9 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Operation ids of a gateway's own, for changes that it makes for a request beside the one that the client asked for.
-/// Directories remember an outcome until they hear that its answer has arrived. The next operation of a lane says so,
-/// and a lane is used again only when all questions of its operation were answered. An operation that ends with its
-/// request or its gateway leaves its lane for ever.
+/// Issues operation ids for the extra changes that a gateway makes while serving a request. Directories keep an outcome
+/// until the lane's next operation acknowledges it, so a lane is reused only after all of its queries were answered. If
+/// an operation is abandoned with its request or gateway, its lane is never reused.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnOperationIds
@@ -18,8 +17,8 @@ public sealed class OwnOperationIds
     internal OpSequence Lanes { get; init; } = new();
 
     /// <summary>
-    /// Changes one directory or several under one operation id. All that is asked under it has to be answered when the
-    /// task ends.
+    /// Changes one or more directories under one operation id. All messages sent under that id must have been answered
+    /// when the task completes.
     /// </summary>
     public async Task<T> UseAsync<T>(Caller caller, Func<Call, Task<T>> change)
     {
@@ -29,9 +28,9 @@ public sealed class OwnOperationIds
         return result;
     }
 
-    /// <summary>Asks for a change for each item, every one an operation of its own.</summary>
-    /// <param name="width">So many at once.</param>
-    /// <returns>The answers in the order of the items.</returns>
+    /// <summary>Sends one change per item, each under its own operation id.</summary>
+    /// <param name="width">The max number of concurrent changes.</param>
+    /// <returns>The replies, in the order of the items.</returns>
     public async Task<ImmutableArray<IReply?>> ChangeEachAsync<T>(
         IOperationContext context,
         Caller caller,

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Answers a request that is refused before any directory is asked.</summary>
+/// <summary>Returns an error for a request that is rejected before any directory is contacted.</summary>
 internal sealed class RefusalOperation(Head head, Refusal refusal, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {

@@ -6,13 +6,13 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Whether a caller might remove all that is in a tree, one by one. The walk runs as root, because versions belong to
-/// their files whatever their directory allows. Anything else in a version directory is checked as usual. The walk ends
-/// after the first refusal.
+/// Checks whether a caller may remove every entry in a tree, stopping at the first denial. The walk runs as root,
+/// because versions belong to their files regardless of their directory's permissions. Other entries in a version
+/// directory are checked normally.
 /// </summary>
 internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
 {
-    /// <summary>Null: it might, as far as was seen.</summary>
+    /// <summary>The first denial, or null if there has been none.</summary>
     public Refusal? Denied { get; private set; }
 
     public bool HasEnough => Denied is not null;

@@ -9,14 +9,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// `rm`: one file with its versions; where the recycle bin takes it, it lives on there. Of one that was removed before
-/// the replicas are told to go again.
+/// Implements <c>rm</c> for one file and its versions, using the recycle bin where it applies. For a file that was
+/// already removed, the deletion of its replicas is requested again.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts)
 {
-    /// <summary>The caller puts a delete marker on the key himself.</summary>
+    /// <summary>Whether the calling code adds the key's delete marker itself.</summary>
     internal bool LeavesNoMarker { get; init; }
 
     protected override bool TakesDetached => true;
@@ -55,8 +55,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         && file.Owner.Uid == Who.Uid
         && TemporaryNames.Has(real.Name, file.Content.Size == 0);
 
-    /// <summary>The old file of an editor's save becomes a version of its <see cref="FormerName"/>. Null: the file is
-    /// none.
+    /// <summary>
+    /// Turns an editor's backup file into a version of its <see cref="FormerName"/>. Returns null for other files.
     /// </summary>
     private async Task<IFinal?> KeepBackupAsync(KnownPlace home, EosPath real)
     {
@@ -97,7 +97,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     }
 
     /// <summary>
-    /// An S3 version is removed only by its id. The current one gets a delete marker on top. Null: the file is none.
+    /// Adds a delete marker instead of removing an S3 version, which needs its id. Returns null for other files.
     /// </summary>
     private async Task<IFinal?> KeepObjectAsync(KnownPlace home, EosPath real)
     {
@@ -131,7 +131,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return await ChangeAtAsync(real.Parent, real, at => new KeyCommands.AlterKey(at, Call, key, change, marker));
     }
 
-    /// <summary>Causes the event, if the file is there and may be removed. Null: the removal goes on.</summary>
+    /// <summary>Fires a workflow event if the file exists and may be removed. Returns null to proceed.</summary>
     private async Task<IFinal?> AnnounceAsync(string name, EosPath real, DirectoryRecord directory)
     {
         var events = WorkflowEvents.For(
@@ -152,14 +152,14 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             : await events.FireAsync(name, real, found.Self, file.File);
     }
 
-    /// <summary>It has no name any more: its replicas go.</summary>
+    /// <summary>Deletes the replicas of a file that no longer has a name.</summary>
     private async Task<IFinal> DropAsync(DirectoryId keeper, FileId file)
     {
         var reply = await AskAsync(new DirectoryProtocol.DropDetached(keeper, Call, file, request.IsForced));
         return reply is DirectoryProtocol.Done ? new Done(Op) : Refuse(RefusalOf(reply, request.Path));
     }
 
-    /// <summary>Only one that has versions takes more than one question.</summary>
+    /// <summary>Removes a file. This takes one message unless the file has versions.</summary>
     private async Task<IFinal> RemoveAsync(EosPath path)
     {
         var removed = await ChangeAtAsync(path.Parent, path, CommandTo);
@@ -185,7 +185,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var ((at, found), end) = await LookAtAsync(path, Op);
         if (end is null && found.Entry is FileEntry { File: { IsHardLink: true } link })
         {
-            await Shared.GatherAsync(found.Directory, link.Link); // as the last name, it takes the file to the bin
+            await Shared.GatherAsync(found.Directory, link.Link); // The last link takes the file to the bin.
             ((at, found), end) = await LookAtAsync(path, Op);
         }
         if (end is not null)
@@ -201,7 +201,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (request.Only is { } only && !file.File.IsLink && only != file.File.Id)
             return Refuse(Errno.Stale, $"{path}: is another file by now");
         if (AccessRules.Check(Caller, found.Self, Intent.Delete, file) is { } denied)
-            return Refuse(denied, path); // before its versions go
+            return Refuse(denied, path); // Checked before the versions are moved.
 
         var (versions, refused) = await RecycleVersionsAsync(real, found, file);
         if (refused is Refused)
@@ -210,10 +210,10 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     }
 
     /// <summary>
-    /// They come into the bin as a tree of their own. A directory that only has such a name stays, unless the caller
-    /// may remove its contents.
+    /// Moves a file's versions to the bin as a separate tree. A directory that merely has such a name is kept, unless
+    /// the caller may remove its contents.
     /// </summary>
-    /// <returns>Null: it has none.</returns>
+    /// <returns>The key of the versions, or null if there are none.</returns>
     private async Task<Result<RecycleKey?>> RecycleVersionsAsync(
         EosPath path,
         DirectoryProtocol.Found parent,
@@ -237,7 +237,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     }
 }
 
-/// <summary>`rmdir`.</summary>
+/// <summary>Implements <c>rmdir</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -283,8 +283,8 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         return left is null ? new Done(Op) : Refuse(left);
     }
 
-    /// <summary>A folder marker of S3 stands for its directory. It goes with it, unless it is a kept version.</summary>
-    /// <returns>It was the only entry, and is gone.</returns>
+    /// <summary>Removes the S3 folder marker that represents a directory, unless it is a retained version.</summary>
+    /// <returns>True if the marker was the only entry and was removed.</returns>
     private async Task<bool> RemoveFolderMarkerAsync(DirectoryId directory) =>
         await AskAsync(new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", 2))
             is DirectoryProtocol.Page { Entries: [FileEntry only] }

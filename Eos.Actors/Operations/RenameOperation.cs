@@ -10,18 +10,18 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// `file rename`, which refuses a name that is there, and `mv`, which replaces a file, puts things into a directory
-/// that is there, and takes the place of one there that is empty. The last path component is never followed if it is a
-/// symbolic link, except to a directory to put things into.
+/// Implements <c>file rename</c>, which rejects an existing name, and <c>mv</c>, which replaces a file, moves entries
+/// into an existing directory, and replaces an empty directory found there. A symbolic link as the last path component
+/// is followed only if it is the directory to move into.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RenameOperation(Rename request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts)
 {
-    /// <summary>The new name.</summary>
-    /// <param name="Path">Without symbolic links.</param>
-    /// <param name="Directory">What the directory of the name says of itself.</param>
-    /// <param name="There">What has the name already, where that matters.</param>
+    /// <summary>The destination of a rename.</summary>
+    /// <param name="Path">The new path, with symbolic links resolved.</param>
+    /// <param name="Directory">The record of the new parent directory.</param>
+    /// <param name="There">The entry that already has the new name, if any and if relevant.</param>
     private sealed record Target(EosPath Path, DirectoryRecord Directory, DirectoryEntry? There);
 
     protected override async Task<IFinal> RunAsync()
@@ -42,7 +42,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (missing is not null)
             return missing;
         if (found.Earlier is DirectoryProtocol.Done)
-            return new Done(Op); // it has happened, and what is left is the directories' business
+            return new Done(Op); // An earlier attempt succeeded; the directories finish the rest.
         if (found.Entry is not { } moved)
             return Refuse(Errno.NoEntry, $"{from}: no such file or directory");
         if (moved is FileEntry && from.MustBeDirectory)
@@ -83,7 +83,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(foreign, from);
         if (moved is ChildEntry && await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
             return Refuse(locked);
-        // The directory that has the new name is removed first, so the move must not be refused afterward.
+        // An existing target directory is removed first, so check now that the move will not be rejected.
         if (moved is ChildEntry && (request.IsTrial || target.There is ChildEntry))
         {
             if ((await KnowAsync(source)).Value is { Record.IsQuotaNode: true })
@@ -110,7 +110,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             : await MoveFileAsync(order, source, (FileEntry)moved, target);
     }
 
-    /// <summary>In POSIX, a directory gets another parent only from its owner, or from who may write in it.</summary>
+    /// <summary>Checks the POSIX rule that reparenting a directory needs ownership or write permission.</summary>
     private async Task<Refusal?> CheckOwnRightAsync(EosPath directory) =>
         (await KnowAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
             ? AccessRules.Check(Caller, record, Intent.RenameIn)
@@ -187,8 +187,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     }
 
     /// <summary>
-    /// An S3 version stays with its key, as a copy. Only a file that was written under a temporary name takes its
-    /// version along: S3 has not stored it, its key has no other versions, and it stays in its bucket.
+    /// Leaves a copy of the file behind as an S3 version of its old key. No copy is made for a file written under a
+    /// temporary name: one that S3 did not store, has no other versions, and stays in its bucket.
     /// </summary>
     private async Task<IFinal?> PreserveAsync(KnownPlace from, FileEntry file, KnownPlace to, Target target)
     {
@@ -227,7 +227,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         return reply is DirectoryProtocol.Done ? null : Refuse(reply, from.Path.Child(file.Name));
     }
 
-    /// <summary>Nothing needs to be known of the new name then: the directory refuses one that is taken.</summary>
+    /// <summary>Checks for a plain name change. It needs no lookup, as the directory rejects a taken name.</summary>
     private bool OnlyChangesName(EosPath from, EosPath to, DirectoryEntry moved) =>
         moved is FileEntry
         && !request.Overwrite
@@ -237,7 +237,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     private Refusal? LimitOf(DirectoryEntry moved, EosPath path) =>
         moved is ChildEntry ? Limits.TakeTree(path) : Limits.ChangeFile(path);
 
-    /// <summary>The new name is the given one, or the old one in the directory that is given.</summary>
+    /// <summary>Resolves the destination: the given path, or the old name inside it if it is a directory.</summary>
     private async Task<Result<Target>> FindTargetAsync(EosPath from, EosPath to, DirectoryEntry moved)
     {
         var named = default(Target);
@@ -261,11 +261,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 return named;
         }
 
-        // a directory, or a link that may lead to one
+        // The target is a directory, or a link that may point to one.
         var inside = to.Child(from.Name);
         var ((at, there), missing) = await LookAtAsync(inside, Op);
         if (missing is Refused { Why: not Errno.AccessDenied } && named is { There: FileEntry })
-            return named; // the link itself is replaced
+            return named; // The link itself is replaced.
         if (missing is not null)
             return new(missing);
         if (there.Entry is ChildEntry && moved is FileEntry)
@@ -276,10 +276,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     }
 
     /// <summary>
-    /// What is to become of a file that has the new name, there or on its way: a version, or what the recycle bin
-    /// takes.
+    /// Plans whether a file that has, or is about to get, the new name becomes a version or goes to the recycle bin.
     /// </summary>
-    /// <returns>Null: it is removed.</returns>
+    /// <returns>The plan, or null if the file is simply removed.</returns>
     private async Task<Result<DirectoryProtocol.Displacement?>> PlanDisplacementAsync(Target target)
     {
         var attributes = await EffectiveAsync(target.Directory);

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`file rename_with_symlink`: two steps, of which a repetition does what is left.</summary>
+/// <summary>Implements <c>file rename_with_symlink</c> in two steps. A retry performs whichever remain.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)

@@ -4,11 +4,11 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// What a part of an operation has found, or the answer that ends the operation instead. A refusal is a value and no
-/// exception: missing files are asked for all the time, and to unwind a few async methods costs a fifth of a `stat`.
+/// The value from a step of an operation, or the response that ends the operation. Errors are not exceptions, because
+/// lookups of missing files are frequent and unwinding a few async methods costs a fifth of a <c>stat</c>.
 /// </summary>
-/// <param name="Value">Only if there is no end.</param>
-/// <param name="End">Mostly a refusal. Null: the operation goes on.</param>
+/// <param name="Value">The value, which is valid only if <c>End</c> is null.</param>
+/// <param name="End">The final response, usually an error, or null if the operation continues.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Result<T>(T Value, IFinal? End)
 {

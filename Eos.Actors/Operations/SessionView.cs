@@ -2,6 +2,6 @@ using System.ComponentModel;
 
 namespace Eos.Operations;
 
-/// <summary>One caller as `who` shows it.</summary>
+/// <summary>A client session as listed by <c>who</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionView(string Protocol, uint Uid, string Host, string App, string Geotag, TimeSpan Idle);

@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Makes `/eos/INSTANCE` when a gateway starts. A new instance has tokens, and if others can reach it, it is closed and
-/// redundant. A stored one stays as it is, and the answer warns if it is not.
+/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets tokens enabled and, if remotely reachable,
+/// restricted permissions and redundancy. An existing one is unchanged, with a warning if it lacks those two.
 /// </summary>
 internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
@@ -35,7 +35,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
             return new Done(Op);
         if (found is Status stored)
         {
-            // an empty change reads the configuration, which this gateway may not have yet
+            // An empty change reads the configuration, which this gateway may not have received yet.
             var read = await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, _ => Revision.None));
             var instance = (read as InstanceProtocol.Changed)?.State ?? Facts.Instance();
             return new Done(Op) { Warning = string.Join("; ", RisksOf(stored.Entry, instance)) };
@@ -43,13 +43,13 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         if (found is not Refused { Why: Errno.NoEntry })
             return found;
 
-        // first, because an instance that has its top directory counts as stored
+        // Configure first, because the instance counts as initialized once its top directory exists.
         return await ChangeInstanceAsync(FirstConfiguration)
             ?? await SetPermissionsAsync()
             ?? await MakeAsync(settings.IsReachable ? Closed : Open);
     }
 
-    /// <summary>Another node may have been faster, and an administrator after it.</summary>
+    /// <summary>Builds the initial configuration. Another node or an administrator may have set it already.</summary>
     private Revision FirstConfiguration(InstanceState now)
     {
         var settings = Facts.Settings;
@@ -63,9 +63,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
             ViewConfiguration.KeyOf(settings.Instance, ViewConfiguration.Space, space, key);
     }
 
-    /// <summary>
-    /// On `/eos`, so that the top directory has them from its first moment. Null: they are as asked for.
-    /// </summary>
+    /// <summary>Sets POSIX permissions on <c>/eos</c> for the top directory to inherit. Returns any error.</summary>
     private async Task<IFinal?> SetPermissionsAsync()
     {
         if (!Facts.Settings.IsPosix)

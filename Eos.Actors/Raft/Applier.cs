@@ -2,9 +2,10 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>Hands committed batches to the state machine, in order and each once: from the log's tail, or from its disk
-/// after a restart. Not further ahead of the state than it may be, and not while a snapshot takes the state's
-/// place.</summary>
+/// <summary>
+/// Passes committed batches to the state machine, in order and exactly once, from the in-memory log tail or, after a
+/// restart, from disk. Pauses at the apply-ahead limit and while a snapshot is being installed.
+/// </summary>
 internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimits limits)
 {
     private const ulong Piece = 1 << 20;
@@ -31,10 +32,10 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
 
     public void Tick() => _hasHandedSinceTick = false;
 
-    /// <summary>Hands on what may go.</summary>
+    /// <summary>Passes committed batches to the state machine, as far as the limits allow.</summary>
     /// <param name="isAwaited">
-    /// False: no client waits, as on a follower. A few entries then wait for the next tick, which saves waking the
-    /// state's thread for each.
+    /// Whether a client is waiting. If not, as on a follower, small amounts are deferred to the next tick, which avoids
+    /// waking the state machine's thread for each entry.
     /// </param>
     public void Go(LogView log, bool isAwaited)
     {
@@ -77,7 +78,7 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
     }
 
     /// <summary>
-    /// A piece of a snapshot. Before the last one goes to the state, the log knows what is about to happen.
+    /// Imports a snapshot chunk. Before the last chunk, the log records that the snapshot is about to be installed.
     /// </summary>
     public void Keep(MemberId from, SnapshotChunk chunk)
     {
@@ -97,9 +98,7 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
             files.Upcalls.Say(new Upcalls.Kept(from, chunk, received, installed))
         );
 
-    /// <summary>
-    /// The state has said what became of a piece. True: its snapshot is the state now, and the log follows.
-    /// </summary>
+    /// <summary>Handles an imported chunk. Returns true, and moves the log on, if it completed a snapshot.</summary>
     public bool Kept(SnapshotChunk chunk, bool installed)
     {
         if (ReferenceEquals(_installing, chunk))

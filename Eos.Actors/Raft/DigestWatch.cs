@@ -3,9 +3,11 @@ using System.ComponentModel;
 
 namespace Eos.Raft;
 
-/// <summary>What members say of their states' digests, and whom that leaves alone. A state is a function of the log: a
-/// member whose digest most others contradict has a broken state, whatever the reason.</summary>
-/// <param name="Told">Of the latest indexes only.</param>
+/// <summary>
+/// Compares members' state digests. The state is a function of the log, so a member that a majority contradicts has a
+/// corrupt state.
+/// </summary>
+/// <param name="Told">The reported digests, for the most recent indexes only.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DigestWatch(ImmutableSortedDictionary<LogIndex, ImmutableSortedDictionary<MemberId, string>> Told)
 {
@@ -15,15 +17,15 @@ public sealed record DigestWatch(ImmutableSortedDictionary<LogIndex, ImmutableSo
         ImmutableSortedDictionary<LogIndex, ImmutableSortedDictionary<MemberId, string>>.Empty
     );
 
-    /// <summary>What came of the newest word.</summary>
+    /// <summary>The result of comparing the digests at one index.</summary>
     public enum Verdict
     {
         Agree = 0,
 
-        /// <summary>Some differ, and nobody can say who is right.</summary>
+        /// <summary>The digests differ, but no majority shows which is correct.</summary>
         Differ = 1,
 
-        /// <summary>A majority agrees with each other, and not with this member.</summary>
+        /// <summary>A majority agrees on a digest that differs from this member's.</summary>
         Alone = 2,
     }
 
@@ -36,7 +38,7 @@ public sealed record DigestWatch(ImmutableSortedDictionary<LogIndex, ImmutableSo
         return new DigestWatch(told);
     }
 
-    /// <param name="quorum">So many members must agree to convict one that does not.</param>
+    /// <param name="quorum">The number of members that must agree to show that another has diverged.</param>
     public Verdict Judge(MemberId self, LogIndex index, int quorum)
     {
         if (!Told.TryGetValue(index, out var at) || !at.TryGetValue(self, out var own))

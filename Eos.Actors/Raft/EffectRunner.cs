@@ -5,10 +5,9 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Feeds a member's rules and does what they say (docs/internals/raft.md). Every write of a step joins the log's queue
-/// at
-/// once and in order; what follows a write in its step waits for it; what the effects of a step bring up waits until
-/// that step's own effects are under way. All in the turn of the member's actor.
+/// Feeds inputs to a member's Raft rules and runs their effects (docs/internals/raft.md), on the member's actor. A
+/// step's writes are queued to the log at once and in order, and effects after a write wait for it. Inputs that a
+/// step's effects cause are processed only after all of those effects have started.
 /// </summary>
 internal sealed class EffectRunner
 {
@@ -28,7 +27,7 @@ internal sealed class EffectRunner
     private Exception? _snapshotTrouble;
     private Exception? _spaceTrouble;
 
-    /// <param name="note">What operators should know.</param>
+    /// <param name="note">Logs a message for operators.</param>
     public EffectRunner(RaftNodeFiles files, QdbLimits limits, IClock clock, IActorRef self, Action<string> note)
     {
         _files = files;
@@ -49,7 +48,7 @@ internal sealed class EffectRunner
 
     public RaftState State { get; private set; }
 
-    /// <summary>The moment of this round.</summary>
+    /// <summary>The time at which the current round started.</summary>
     public Instant Now { get; private set; }
 
     public Proposals Proposals { get; }
@@ -58,10 +57,10 @@ internal sealed class EffectRunner
 
     public Outbox Outbox { get; }
 
-    /// <summary>Term and last entry that the log's disk is known to have.</summary>
+    /// <summary>The term and last entry that are known to be on disk.</summary>
     public (Term Term, LogPosition Last) OnDisk { get; private set; }
 
-    /// <summary>What the disks say, or why the state is being rebuilt, or nothing.</summary>
+    /// <summary>The current disk error or the reason for a state rebuild, or an empty string.</summary>
     public string Trouble =>
         (_logTrouble ?? _stateTrouble ?? _spaceTrouble ?? _snapshotTrouble)?.Message
         ?? _files.Rebuild?.Describe(State)
@@ -79,8 +78,8 @@ internal sealed class EffectRunner
     }
 
     /// <summary>
-    /// One round: what the threads of log and state said, what came in, then one batch of everything submitted and one
-    /// question for everything asked.
+    /// Runs one round: handles results from the log and state threads, then new inputs, then proposes all submissions
+    /// as a batch and starts one read request for all queries.
     /// </summary>
     public void Round(IReadOnlyList<Func<Instant, IInput>> came)
     {
@@ -126,7 +125,7 @@ internal sealed class EffectRunner
         }
     }
 
-    /// <summary>The member ends: everybody who waits is told.</summary>
+    /// <summary>Fails all pending requests when the member stops.</summary>
     public void Close(string why)
     {
         Volatile.Write(ref _leaseUntil, long.MinValue);
@@ -136,7 +135,7 @@ internal sealed class EffectRunner
     }
 
     /// <summary>
-    /// While the own disk owes enough batches, what comes in is gathered: the next batch is then larger and not later.
+    /// Proposes waiting entries. While too many batches are unstored, entries accumulate into a larger next batch.
     /// </summary>
     private void Propose()
     {
@@ -219,8 +218,8 @@ internal sealed class EffectRunner
     }
 
     /// <summary>
-    /// What the threads of log and state have said. Of what was stored only the end counts for the rules; what waited
-    /// for each write is done in order.
+    /// Handles results from the log and state threads. The rules see only the last stored position, but the effects
+    /// that waited for each write run in order.
     /// </summary>
     private void Listen()
     {
@@ -319,8 +318,7 @@ internal sealed class EffectRunner
             return;
         _note(after is null ? "the disk works again" : $"the disk refuses: {after.Message}");
         Input(after is null ? new DiskWorks(Now) : new DiskFails(Now));
-        // The others may have committed what this disk has not got; that is applied here only when there is space
-        // again.
+        // Peers may have committed entries that this disk lacks; those are applied only after the disk recovers.
         if (after is not null)
             Proposals.Lost(State.StoredUpTo, "the disk refuses");
     }

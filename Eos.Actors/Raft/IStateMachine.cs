@@ -4,101 +4,102 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// One entry on its way into the log. Exactly one of the three answers is given, once, on any thread: answer quickly,
-/// hand on.
+/// An entry submitted to the log. Exactly one of the three callbacks is called, once, on any thread, and it must return
+/// quickly.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISubmission
 {
-    /// <summary>The entry's bytes; the state machine knows what they mean.</summary>
+    /// <summary>The entry's bytes, in a format that the state machine defines.</summary>
     ReadOnlyMemory<byte> Entry { get; }
 
-    /// <summary>It is committed and applied here; what came of it is the state machine's.</summary>
+    /// <summary>Called with the state machine's result once the entry is committed and applied locally.</summary>
     void Applied(object outcome);
 
-    /// <summary>It was not taken: nothing happened, and nothing will.</summary>
-    /// <param name="leader">Who may take it, where that is known.</param>
+    /// <summary>Called if the entry was rejected. It has had no effect and never will.</summary>
+    /// <param name="leader">The member that may accept the entry, if known.</param>
     void Refused(MemberId? leader, string why);
 
-    /// <summary>It may happen, or not: only asking again under the same operation id finds out.</summary>
+    /// <summary>Called if the outcome is unknown. Only a retry with the same operation id can determine it.</summary>
     void Unknown(string why);
 }
 
 /// <summary>
-/// A question to the state that must see every write acknowledged before it was asked. Answered once, on any thread.
+/// A linearizable query: it must see every write acknowledged before it began. Completed once, on any thread.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReading
 {
-    /// <summary>What was found, by the state machine's own kind of question.</summary>
+    /// <summary>Called with the result, whose type depends on the state machine's query.</summary>
     void Answered(object answer);
 
-    /// <summary>This member can't answer it; nothing happened.</summary>
+    /// <summary>Called if this member cannot serve the query. The query has had no effect.</summary>
     void Refused(MemberId? leader, string why);
 }
 
-/// <summary>What a state machine tells the member that feeds it; on any thread.</summary>
+/// <summary>The callbacks from a state machine to the member that feeds it. They may be called on any thread.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateMachineOwner
 {
-    /// <summary>Everything up to there is applied and visible to reads.</summary>
+    /// <summary>Reports that all entries up to an index are applied and visible to reads.</summary>
     void Applied(LogIndex upTo);
 
     /// <summary>
-    /// The state up to there is on stable storage: a member could start from it, and the log before it may go.
+    /// Reports that the state up to a snapshot is durable, so a member can start from it and the log can be trimmed.
     /// </summary>
     void Kept(SnapshotInfo snapshot);
 
     /// <summary>
-    /// Committed batches that were applied before and that the state's disk has lost; none where the log does not go
-    /// back so far.
+    /// Rereads applied batches that the state's disk has lost. Yields none if the log no longer has them.
     /// </summary>
-    /// <param name="found">Called once, on any thread, with those from that entry on, or the first of them; others may
-    /// follow that are not committed yet.</param>
+    /// <param name="found">
+    /// Called once, on any thread, with the batches from that index on, or a prefix of them. Uncommitted batches may
+    /// follow.
+    /// </param>
     void ReadAgain(LogIndex from, Action<IReadOnlyList<LogBatch>> found);
 
-    /// <summary>The state's disk refuses (full, broken), or works again (null).</summary>
+    /// <summary>Reports that the state's disk is full or failing, or with null that it has recovered.</summary>
     void Disk(Exception? trouble);
 
     /// <summary>
-    /// A snapshot can't be written out for others or gathered from them, or can again (null). The member goes on; who
-    /// lacks the snapshot waits.
+    /// Reports that snapshots cannot be exported or imported, or with null that they can again. The member keeps
+    /// running, and members that need the snapshot wait.
     /// </summary>
     void Snapshots(Exception? trouble);
 
-    /// <summary>The state can't be trusted or gone on with: the member must stop.</summary>
+    /// <summary>Reports that the state is corrupt or unusable, so the member must stop.</summary>
     void Failed(Exception why);
 }
 
-/// <summary>A piece of a snapshot's bytes.</summary>
-/// <param name="Snapshot">Which snapshot it is: the one that was asked for, or a newer one, which begins at offset
-///     0.</param>
+/// <summary>A chunk of a snapshot's bytes.</summary>
+/// <param name="Snapshot">The requested snapshot, or a newer one, in which case the chunk starts at offset 0.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SnapshotPiece(SnapshotInfo Snapshot, ulong Offset, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>
-/// The replicated state behind a member. It does its work on threads of its own: every method hands on and returns.
-/// Batches come committed, stored, in order and without gaps after <see cref="Opened"/>, and again after a crash from
-/// there on; it applies each exactly once. What its disk loses while it runs it asks its owner for.
+/// A member's replicated state machine. It works on its own threads; every method queues work and returns. It receives
+/// committed, stored batches in order and without gaps after <see cref="Opened"/>, also after a crash, and applies each
+/// exactly once. It asks its owner for batches that its disk loses while running.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateMachine : IDisposable
 {
     /// <summary>
-    /// Up to where its own file went when it was opened, with the membership then; position 0 for an empty one.
+    /// The position and membership of the state file when it was opened. An empty file has position 0.
     /// </summary>
     SnapshotInfo Opened { get; }
 
-    /// <summary>
-    /// Applies a batch. <paramref name="own"/>: the submissions of its entries in order when they were made through
-    /// this member, else null.
-    /// </summary>
+    /// <summary>Applies a batch.</summary>
+    /// <param name="own">
+    /// The submissions of the batch's entries, in order, or null if they were not made through this member.
+    /// </param>
     void Apply(LogBatch batch, IReadOnlyList<ISubmission>? own);
 
-    /// <summary>Answers questions from a state that has applied <paramref name="at"/>.</summary>
-    /// <param name="current">Asked with each answer in hand; false: the answer may be stale and is given to
-    /// <paramref name="stale"/> instead of its asker.</param>
-    /// <param name="logTime">Log time as it is now, by the leader's reckoning.</param>
+    /// <summary>Answers queries from a state that has applied <paramref name="at"/>.</summary>
+    /// <param name="current">
+    /// Called after each result. If false, the query goes to <paramref name="stale"/> unanswered.
+    /// </param>
+    /// <param name="logTime">The current log time according to the leader.</param>
     void Read(
         LogIndex at,
         TimeSpan logTime,
@@ -108,25 +109,24 @@ public interface IStateMachine : IDisposable
     );
 
     /// <summary>
-    /// Bytes of a snapshot from an offset on. One that is not there any more, or was never written out, is replaced by
-    /// a newer one.
+    /// Reads part of a snapshot. If that snapshot no longer exists or was never written, a newer one is used.
     /// </summary>
     void Export(SnapshotInfo snapshot, ulong offset, int maxBytes, Action<SnapshotPiece> found);
 
-    /// <summary>Keeps a piece of a snapshot that another member sends. <paramref name="kept"/> gets how many bytes are
-    /// here now; after the last, checked piece the state is that of the snapshot, and its second argument is
-    /// true.</summary>
+    /// <summary>
+    /// Stores a snapshot chunk from another member. The last chunk, once verified, installs the snapshot.
+    /// </summary>
+    /// <param name="kept">Receives the number of bytes stored so far, and whether the snapshot was installed.</param>
     void Import(SnapshotChunk piece, Action<ulong, bool> kept);
 
     /// <summary>
-    /// The digest of the state after an entry whose index is a multiple of the digest interval; null when it is not (or
-    /// no longer) known.
+    /// Returns the state's digest after an entry whose index is a multiple of the digest interval, or null if it is not
+    /// available.
     /// </summary>
     string? DigestAt(LogIndex index);
 
     /// <summary>
-    /// The state lacks what this member once had. Until it has applied that entry, it refuses stale reads and
-    /// copies.
+    /// Starts rebuilding lost state. Stale reads and copies are rejected until the given entry is applied.
     /// </summary>
     internal void BeginRebuild(LogIndex until) { }
 }

@@ -4,19 +4,19 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>Changes of membership and of leadership that somebody asked for and waits for.</summary>
+/// <summary>Tracks pending requests for membership and leadership changes, and replies to their senders.</summary>
 internal sealed class MemberRequests(IActorRef self)
 {
-    /// <summary>When a request is done.</summary>
+    /// <summary>The point at which a request is complete.</summary>
     public enum Until
     {
-        /// <summary>It is under way.</summary>
+        /// <summary>The change has started.</summary>
         Taken,
 
-        /// <summary>What it puts into the log is committed.</summary>
+        /// <summary>The change's log entry is committed.</summary>
         Committed,
 
-        /// <summary>This member leads no more.</summary>
+        /// <summary>This member is no longer the leader.</summary>
         Succeeded,
     }
 
@@ -26,7 +26,7 @@ internal sealed class MemberRequests(IActorRef self)
 
     public void Asked(ulong tag, IActorRef asker, Until until) => _asked.Add(tag, (asker, until));
 
-    /// <param name="last">The end of the log with it.</param>
+    /// <param name="last">The last index of the log, including the request's entry.</param>
     public void Taken(ulong tag, LogIndex last)
     {
         if (!_asked.Remove(tag, out var a))
@@ -59,14 +59,14 @@ internal sealed class MemberRequests(IActorRef self)
         Leave(new Done());
     }
 
-    /// <summary>After each round: a leader whose successor did not take over in time leads on.</summary>
+    /// <summary>Fails retire requests if the successor did not take over in time. Called after each round.</summary>
     public void Look(RaftState state)
     {
         if (state.Lead is { Successor: null })
             Leave(new NotDone(state.Self, "no other full node took the lead in time", Unknown: false));
     }
 
-    /// <summary>The member ends.</summary>
+    /// <summary>Fails all pending requests because the member is stopping.</summary>
     public void Close(string why)
     {
         foreach (var (asker, _) in _asked.Values)

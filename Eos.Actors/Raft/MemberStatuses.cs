@@ -4,16 +4,16 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>What a member can say of itself from what its rules know.</summary>
+/// <summary>Builds a member's status reports from its Raft state.</summary>
 internal static class MemberStatuses
 {
     public static LogStatus Log(RaftState s, Instant now) =>
         new(s.Log.Base.Index.Next, s.Log.Last.Index.Next, s.Committed, s.AppliedUpTo, s.LogTime(now));
 
-    /// <summary>Whether it leads, with an entry of its own term committed.</summary>
+    /// <summary>Checks whether the member is the leader and has committed an entry of its own term.</summary>
     public static bool Serves(RaftState s) => s.Lead is { } lead && s.Committed >= lead.ServesFrom;
 
-    /// <param name="info">What a member told of itself; null where it was not met.</param>
+    /// <param name="info">Returns a peer's node info, or null if there has been no handshake with it.</param>
     public static ImmutableArray<ReplicaStatus> Replicas(RaftState s, Instant now, Func<MemberId, PeerCard?> info) =>
         s.Lead is not { } lead ? [] : [.. lead.Peers.Select(p => Replica(s, p.Key, p.Value, info(p.Key), now))];
 

@@ -3,13 +3,13 @@ using System.ComponentModel;
 namespace Eos.Raft;
 
 /// <summary>
-/// What a member's files have come to, by its own word. They only ever come to more, so a member that tells less has
-/// lost some of them, or has old ones.
+/// The durable log state that a member reports. It only ever advances, so a member that reports an older state has lost
+/// files or was restored from an old copy.
 /// </summary>
-/// <param name="Folder">Drawn when its log was made.</param>
-/// <param name="Epoch">Of the newest membership that it, or who heard it, knew then.</param>
-/// <param name="Term">On its disk.</param>
-/// <param name="Last">The last entry on its disk.</param>
+/// <param name="Folder">A random id of the member's folder, generated when its log was created.</param>
+/// <param name="Epoch">The epoch of the newest membership known to the member or to the receiver.</param>
+/// <param name="Term">The term on the member's disk.</param>
+/// <param name="Last">The last entry on the member's disk.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosition Last)
 {
@@ -17,8 +17,10 @@ public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosit
         ". What has forgotten must not vote: bring the right folder back, or remove the member from the group "
         + "(raft-remove-member), start it on an empty folder and add it anew (raft-add-observer)";
 
-    /// <summary>What speaks against this in the light of what was told before; null: nothing. A folder of its own may
-    /// have come with a newer membership: then the member was removed and added again.</summary>
+    /// <summary>
+    /// Returns an error if the member has lost data since an earlier trace, or null. A new folder is valid with a newer
+    /// membership, because the member was then removed and added again.
+    /// </summary>
     public string? Against(MemberTrace before)
     {
         if (Folder != before.Folder)
@@ -33,12 +35,9 @@ public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosit
     }
 }
 
-/// <summary>
-/// The newest traces of the other members of the group, kept on disk so far that a new folder or an old term is noticed
-/// after restarts too.
-/// </summary>
-/// <param name="traces">As read from the disk.</param>
-/// <param name="store">Keeps one; null: forgets it.</param>
+/// <summary>Holds the latest trace of each peer, and persists enough to detect data loss after a restart.</summary>
+/// <param name="traces">The traces read from disk.</param>
+/// <param name="store">Persists a member's trace, or deletes it if the trace is null.</param>
 internal sealed class MemberTraces(
     IEnumerable<KeyValuePair<MemberId, MemberTrace>> traces,
     Action<MemberId, MemberTrace?> store
@@ -49,12 +48,12 @@ internal sealed class MemberTraces(
 
     public MemberTrace? Find(MemberId member) => _known.GetValueOrDefault(member);
 
-    /// <summary>What speaks against the trace that a member tells; null: nothing.</summary>
+    /// <summary>Returns the reason to reject the trace that a member reports, or null if it is valid.</summary>
     /// <param name="isMet">
-    /// The actor that tells it was met before. It can't lose its files while it lives, and its messages may overtake
-    /// each other: what is older is late.
+    /// Whether the sending actor is already known. A running actor can't lose its files, so an older trace from it is
+    /// only a reordered message.
     /// </param>
-    /// <param name="acknowledged">What the member must have.</param>
+    /// <param name="acknowledged">The state that the member must at least have.</param>
     public string? Validate(MemberId member, MemberTrace told, bool isMet, MemberTrace? acknowledged)
     {
         if (isMet && Find(member)?.Folder == told.Folder)
@@ -62,8 +61,8 @@ internal sealed class MemberTraces(
         return acknowledged is null ? null : told.Against(acknowledged);
     }
 
-    /// <summary>Nothing is learnt from a message that others of the same member have overtaken.</summary>
-    /// <param name="epoch">Of the newest membership known here.</param>
+    /// <summary>Records a member's trace, unless a newer one from the same folder has already arrived.</summary>
+    /// <param name="epoch">The epoch of the newest membership known to this member.</param>
     public void Learn(MemberId member, MemberTrace told, ulong epoch)
     {
         var known = Find(member);
@@ -74,7 +73,7 @@ internal sealed class MemberTraces(
             store(member, trace);
     }
 
-    /// <summary>Who does not belong to the group any more may come back with any folder.</summary>
+    /// <summary>Deletes the traces of former members, so that they may rejoin with any folder.</summary>
     public void Keep(Membership members)
     {
         if (ReferenceEquals(members, _kept))

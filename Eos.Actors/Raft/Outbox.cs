@@ -2,8 +2,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>What a round has to say to each member, put together: entries that follow each other travel as one message,
-/// and of acknowledgements the last one says it all.</summary>
+/// <summary>Merges a round's messages for each member: consecutive entries, and repeated acknowledgements.</summary>
 internal sealed class Outbox(ulong messageBytes)
 {
     private const ulong MaxDeferredBytes = 64 << 10;
@@ -13,8 +12,8 @@ internal sealed class Outbox(ulong messageBytes)
     private readonly HashSet<MemberId> _spare = [];
 
     /// <summary>
-    /// Followers that the last commit did not need get small appends once per tick, which saves messages and syncs. If
-    /// one of them answers first, it takes the place of the slower one.
+    /// Finds the followers that the last commit did not need. They get small appends only once per tick, which saves
+    /// messages and syncs. Such a follower replaces a slower one if it responds first.
     /// </summary>
     public void NoteCommit(RaftState s)
     {
@@ -44,7 +43,7 @@ internal sealed class Outbox(ulong messageBytes)
             letters.Add(message);
     }
 
-    /// <summary>Hands each letter out that is due, in order for each member, and forgets it.</summary>
+    /// <summary>Sends and removes the messages that are due, in order for each member.</summary>
     public void Post(Action<MemberId, IPeerMessage> send)
     {
         HasDeferred = false;

@@ -5,13 +5,12 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Who the other members are in this moment: which actor speaks for each, and what it told of itself. Only those that
-/// were met are heard.
+/// Tracks the current actor and node info of each other member. Messages are accepted only from members that have
+/// completed the handshake.
 /// </summary>
-/// <param name="mine">What this member says of itself, to the member named; asked each time.</param>
-/// <param name="validate">What else speaks against a hello, or null; its second argument: that actor was met
-///     before.</param>
-/// <param name="heard">A hello that nothing speaks against.</param>
+/// <param name="mine">Creates this member's hello for the given member; called for each hello.</param>
+/// <param name="validate">Returns another reason to reject a hello, or null. Its flag means a known sender.</param>
+/// <param name="heard">Called for each accepted hello.</param>
 internal sealed class PeerTable(
     IActorContext context,
     Func<MemberId, Hello> mine,
@@ -20,7 +19,7 @@ internal sealed class PeerTable(
     Action<string> warn
 )
 {
-    /// <summary>Version of what members say to each other.</summary>
+    /// <summary>The version of the protocol between members.</summary>
     public const uint WireVersion = 2;
 
     private sealed class Peer
@@ -34,7 +33,7 @@ internal sealed class PeerTable(
     private readonly Dictionary<MemberId, Peer> _peers = [];
     private readonly Dictionary<IActorRef, MemberId> _met = [];
 
-    /// <summary>Messages that were not heard, because no peer sent them.</summary>
+    /// <summary>The number of messages that were ignored because the sender is not a peer.</summary>
     public ulong Strangers { get; private set; }
 
     public IEnumerable<MemberId> Met => _met.Values;
@@ -44,11 +43,11 @@ internal sealed class PeerTable(
 
     public IActorRef? ActorOf(MemberId member) => _peers.TryGetValue(member, out var p) ? p.Actor : null;
 
-    /// <summary>When that member was last heard.</summary>
+    /// <summary>Returns when the last message from a member arrived, or null if it is not a peer.</summary>
     public Instant? Heard(MemberId member) =>
         _peers.TryGetValue(member, out var p) && p.Actor is not null ? p.Heard : null;
 
-    /// <summary>Who sent this, if a peer did.</summary>
+    /// <summary>Returns the peer that sent a message and records the contact, or null for a non-peer.</summary>
     public MemberId? Sender(IActorRef sender, Instant now)
     {
         if (!_met.TryGetValue(sender, out var member))
@@ -60,7 +59,7 @@ internal sealed class PeerTable(
         return member;
     }
 
-    /// <summary>Says hello by address, whoever is there now.</summary>
+    /// <summary>Sends a hello to the member's address, so that it reaches any incarnation of the member.</summary>
     public void Greet(MemberId member)
     {
         var root = ((ExtendedActorSystem)context.System).Provider.DefaultAddress;
@@ -74,7 +73,7 @@ internal sealed class PeerTable(
     }
 
     /// <summary>
-    /// True: that member is met for the first time, or is another incarnation than before, or tells something new.
+    /// Handles a hello. Returns true if the member is new, has restarted or has changed its node info.
     /// </summary>
     public bool HandleHello(Hello hello, IActorRef sender, Instant now)
     {

@@ -4,9 +4,9 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Which pieces of a snapshot are under way to one member. The rules say how far the member is; this keeps the link
-/// busy from there on. Heartbeats and sessions share that link, so the window is no larger than lets pieces
-/// wait a little longer than the quickest did.
+/// The send window for the snapshot chunks in flight to one member. It keeps the link busy from the offset that the
+/// member has acknowledged. Heartbeats and sessions share the link, so the window is sized to keep each chunk's round
+/// trip only slightly above the fastest one.
 /// </summary>
 internal sealed class PieceWindow(RaftSettings settings, QdbLimits limits)
 {
@@ -19,10 +19,10 @@ internal sealed class PieceWindow(RaftSettings settings, QdbLimits limits)
     private Instant _moved;
     private TimeSpan _quickest = TimeSpan.MaxValue;
 
-    /// <summary>Writing a snapshot out may take far longer than sending a piece.</summary>
+    /// <summary>The stall timeout, which is longer while a read may have to write the snapshot out first.</summary>
     private TimeSpan Timeout => _reading > 0 ? settings.ElectionMax * 10 : settings.ElectionMin;
 
-    /// <summary>The member has so many bytes of the snapshot. Returns the offsets of the pieces to read now.</summary>
+    /// <summary>Records the bytes that the member has received. Returns the chunk offsets to read now.</summary>
     public List<ulong> Ask(SnapshotInfo snapshot, ulong received, Instant now)
     {
         if (IsCurrent(snapshot) && received > _received)
@@ -32,14 +32,14 @@ internal sealed class PieceWindow(RaftSettings settings, QdbLimits limits)
 
         var offsets = new List<ulong>();
         var end = Math.Min(_received + ((ulong)_size * (ulong)limits.ChunkSize), _snapshot!.Size);
-        // the piece at the member's own offset goes in any case: the size may not be known, or it has yet to install
+        // Always send the chunk at the member's offset: the size may be unknown, or the install may be pending.
         for (; _next < end || _next == _received; _next += (ulong)limits.ChunkSize)
             offsets.Add(_next);
         _reading += offsets.Count;
         return offsets;
     }
 
-    /// <summary>A piece was read and is sent now; it may be the first of another snapshot.</summary>
+    /// <summary>Records that a chunk was read and is being sent. It may be the first chunk of a new snapshot.</summary>
     public void Sent(SnapshotPiece piece, Instant now)
     {
         _reading = Math.Max(0, _reading - 1);
@@ -76,7 +76,7 @@ internal sealed class PieceWindow(RaftSettings settings, QdbLimits limits)
             var took = now - _sent.Dequeue().At;
             if (took < _quickest)
                 _quickest = took;
-            // at the rate that this piece has met, so many would wait for half a heartbeat
+            // The window size that, at this chunk's throughput, adds half a heartbeat of queueing delay.
             var fitting = Math.Ceiling(piece.UnderWay * ((_quickest + (settings.Heartbeat / 2)) / took));
             _size = (int)Math.Clamp(Math.Min(_size + 1, fitting), 1, limits.ChunksInFlight);
         }

@@ -3,8 +3,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Submissions of this member on their way: waiting for the next batch, or in the log and waiting for the commit. Each
-/// is answered once.
+/// Tracks this member's submissions while they wait for the next batch or for their commit. Each submission is
+/// completed once.
 /// </summary>
 internal sealed class Proposals(QdbLimits limits)
 {
@@ -16,7 +16,7 @@ internal sealed class Proposals(QdbLimits limits)
     private int _count;
     private long _bytes;
 
-    /// <summary>Without an outcome yet.</summary>
+    /// <summary>The number of submissions that have no outcome yet.</summary>
     public int Count => _count;
 
     public bool AnyWaiting => _waiting.Count > 0;
@@ -42,7 +42,7 @@ internal sealed class Proposals(QdbLimits limits)
         }
     }
 
-    /// <summary>The next batch, under that tag.</summary>
+    /// <summary>Takes the next batch of waiting submissions and registers it under a tag.</summary>
     public IReadOnlyList<ISubmission> Take(ulong tag)
     {
         var batch = new List<ISubmission>();
@@ -58,7 +58,7 @@ internal sealed class Proposals(QdbLimits limits)
         return batch;
     }
 
-    /// <summary>Batches that are in the log above an index.</summary>
+    /// <summary>Returns the number of this member's pending batches in the log above an index.</summary>
     public int Above(LogIndex index)
     {
         var count = 0;
@@ -83,8 +83,8 @@ internal sealed class Proposals(QdbLimits limits)
     }
 
     /// <summary>
-    /// The submissions of a batch that is about to be applied, if they were made here. Their outcome is the state's
-    /// from here on.
+    /// Returns the submissions of a batch that is about to be applied, or null if another member proposed it. The state
+    /// machine is then responsible for completing them.
     /// </summary>
     public IReadOnlyList<ISubmission>? Committed(LogBatch batch)
     {
@@ -101,13 +101,13 @@ internal sealed class Proposals(QdbLimits limits)
     }
 
     /// <summary>
-    /// What a snapshot has overtaken: whether it happened is in the state, what came of it nobody says any more.
+    /// Completes the submissions that a snapshot covers as unknown, because their results are not available.
     /// </summary>
     public void Overtaken(LogIndex upTo) => Forget(o => o.First <= upTo, "a snapshot took the place of the log");
 
     public void Lost(LogIndex above, string why) => Forget(o => o.Last > above, why);
 
-    /// <summary>The member ends.</summary>
+    /// <summary>Fails all pending submissions because the member is stopping.</summary>
     public void Close(string why)
     {
         while (_waiting.TryDequeue(out var s))

@@ -5,12 +5,13 @@ using Eos.Kernel;
 
 namespace Eos.Raft;
 
-/// <summary>Settings of a member's shell: `eos.qdb`.</summary>
-/// <param name="Members">As "host:port"; a member with an empty log that is among them founds the group with all of
-///     them.</param>
-/// <param name="Myself">The name of this member; empty: its remoting address.</param>
-/// <param name="HandOverTimeout">How long a leader that is to stop waits for another.</param>
-/// <param name="DigestInterval">Entries between two comparisons of states.</param>
+/// <summary>The settings of a Raft member's actor, from <c>eos.qdb</c>.</summary>
+/// <param name="Members">
+/// The founders, as "host:port". A listed member with an empty log founds the group with all of them.
+/// </param>
+/// <param name="Myself">The name of this member, or empty to use its remoting address.</param>
+/// <param name="HandOverTimeout">How long a stopping leader waits for a successor.</param>
+/// <param name="DigestInterval">The number of entries between comparisons of the members' states.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QdbSettings(
     string Group,
@@ -23,12 +24,10 @@ public sealed record QdbSettings(
     QdbLimits Limits
 )
 {
-    /// <summary>
-    /// Bytes that a member keeps for its files on a disk that others fill; see <see cref="SpaceReserve"/>.
-    /// </summary>
+    /// <summary>The disk space reserved for the member's files, in bytes; see <see cref="SpaceReserve"/>.</summary>
     public long Reserve { get; init; }
 
-    /// <summary>A log or a state of up to so many bytes is verified whole at each start.</summary>
+    /// <summary>The max size of a log or state file that is fully verified at each start, in bytes.</summary>
     internal long VerifyAtStart { get; init; }
 
     public static QdbSettings From(Settings s)
@@ -100,11 +99,11 @@ public sealed record QdbSettings(
     }
 }
 
-/// <summary>What bounds a member's work and memory; sizes in bytes.</summary>
-/// <param name="BatchSize">Entries proposed together, unless one is larger.</param>
-/// <param name="UnstoredBatches">Proposed batches that a leader's own disk may owe.</param>
-/// <param name="ApplyAhead">Handed to the state and not applied yet.</param>
-/// <param name="ChunkSize">A piece of a snapshot.</param>
+/// <summary>The limits on a member's work and memory. Sizes are in bytes.</summary>
+/// <param name="BatchSize">The max size of a batch; a single entry may exceed it.</param>
+/// <param name="UnstoredBatches">The max number of proposed batches not yet on the leader's disk.</param>
+/// <param name="ApplyAhead">The max size of entries queued in the state machine but not yet applied.</param>
+/// <param name="ChunkSize">The size of a snapshot chunk.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QdbLimits(
     long BatchSize,
@@ -116,6 +115,6 @@ public sealed record QdbLimits(
     int ChunkSize
 )
 {
-    /// <summary>Pieces of a snapshot that may be under way to one member.</summary>
+    /// <summary>The max number of snapshot chunks in flight to one member.</summary>
     internal int ChunksInFlight { get; init; } = 1;
 }

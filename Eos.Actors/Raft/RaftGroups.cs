@@ -4,8 +4,8 @@ using Akka.Actor;
 namespace Eos.Raft;
 
 /// <summary>
-/// The actor `/user/qdb`: parent of the members of this node, one for each group. A member that fails is not restarted:
-/// it has stopped itself already.
+/// The actor <c>/user/qdb</c>, the parent of this node's Raft members, one per group. A member that fails is not
+/// restarted, because it has already stopped itself.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftGroups : ReceiveActor
@@ -19,17 +19,17 @@ public sealed class RaftGroups : ReceiveActor
     public RaftGroups() => Receive<Start>(m => Sender.Tell(new Started(Context.ActorOf(m.Member, m.Group))));
 
     /// <summary>
-    /// Opens the files of a member and starts it below <paramref name="groups"/>, which is an actor of
+    /// Opens a member's files and starts the member as a child of <paramref name="groups"/>, an actor created from
     /// <see cref="Props"/> with the name <see cref="Name"/>.
     /// </summary>
-    /// <param name="stopped">Told once, on any thread, why the member has stopped itself; it still answers
-    ///     <see cref="RaftNodeProtocol.DescribeMember"/>.</param>
-    /// <exception cref="RaftLogRefused">Its files are torn, corrupt, foreign, in use or older than they were; the
-    ///     message names file and cure.</exception>
+    /// <param name="stopped">
+    /// Called once, on any thread, if the member stops itself. It still reports its status.
+    /// </param>
+    /// <exception cref="RaftLogRefused">A file is torn, corrupt, in use, outdated or not this member's.</exception>
     public static async Task<IActorRef> StartAsync(IActorRef groups, RaftNodeParts parts, Action<Exception> stopped) =>
         await StartAsync(() => groups, parts, await OpenAsync(parts), stopped);
 
-    /// <summary>Opens the files of a member on a thread of its own.</summary>
+    /// <summary>Opens a member's files on a dedicated thread.</summary>
     internal static Task<RaftNodeFiles> OpenAsync(RaftNodeParts parts) =>
         Task.Factory.StartNew(
             () => RaftNodeFiles.Open(parts),
@@ -38,7 +38,7 @@ public sealed class RaftGroups : ReceiveActor
             TaskScheduler.Default
         );
 
-    /// <summary>Starts a member whose files are open. It closes them if that fails.</summary>
+    /// <summary>Starts a member whose files are open. Closes the files if the start fails.</summary>
     internal static async Task<IActorRef> StartAsync(
         Func<IActorRef> groups,
         RaftNodeParts parts,

@@ -4,11 +4,11 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>Who the other members are, and whether what they have fits what this one has.</summary>
+/// <summary>Handles peer handshakes, and checks that the peers' logs and states match this member's.</summary>
 internal sealed partial class RaftNodeActor
 {
     /// <summary>
-    /// Whoever has been silent for long is asked for signs of life only: nothing large piles up on the way to the dead.
+    /// Sends a message, but no bulk data to a long-silent peer, so that large messages can't pile up.
     /// </summary>
     private void Post(MemberId to, IPeerMessage message)
     {
@@ -53,7 +53,7 @@ internal sealed partial class RaftNodeActor
     }
 
     /// <summary>
-    /// What a member of the group must have; a leader also knows what it acknowledged since it said hello.
+    /// Returns the log state that a member must have. A leader includes entries acknowledged since the last hello.
     /// </summary>
     private MemberTrace? TraceOf(MemberId member)
     {
@@ -65,13 +65,13 @@ internal sealed partial class RaftNodeActor
         return stored.CompareTo(trace.Last) > 0 ? trace with { Last = stored } : trace;
     }
 
-    /// <summary>A member that waits for a snapshot may not know who belongs to the group.</summary>
+    /// <summary>Checks for possible membership; the group may be unknown while this member awaits a snapshot.</summary>
     private bool MayBeMember(MemberId member) => State.NeedsSnapshot || State.Membership.Knows(member);
 
     private string? Validate(Hello hello, bool isMet) =>
         MayBeMember(hello.Member) ? _traces.Validate(hello.Member, hello.Trace, isMet, TraceOf(hello.Member)) : null;
 
-    /// <summary>Who has no vote may have come with a new folder: it has promised nothing yet.</summary>
+    /// <summary>Handles a valid hello. A non-voter may have a new folder, since it has made no promises.</summary>
     private void Heard(Hello hello)
     {
         var own = Mine(hello.Member).Trace;

@@ -7,10 +7,10 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// The shell of a member, at `/user/qdb/&lt;group&gt;`. Everything that waits in its mailbox becomes one round of its
-/// rules: the first message sends a marker behind all others, and what is gathered when that arrives is one batch of
-/// the log, one question and one message for each peer. A fault, of the rules, of the files or of the state, ends the
-/// member for good: it then says why, and refuses everything.
+/// The actor of a Raft member, at <c>/user/qdb/GROUP</c>. It processes its mailbox in rounds: the first message
+/// enqueues a flush marker, and everything received before the marker becomes one log batch, one read request and one
+/// message per peer. A failure in the Raft rules, the files or the state machine stops the member permanently; it then
+/// rejects all requests with the reason.
 /// </summary>
 internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
 {
@@ -23,9 +23,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
 
     private sealed record Greet;
 
-    /// <summary>
-    /// The phase of an orderly shutdown in which members end; everything that asks them has ended by then.
-    /// </summary>
+    /// <summary>The coordinated shutdown phase in which members stop, after everything that uses them.</summary>
     private const string EndPhase = "qdb-member-end";
 
     private readonly RaftNodeParts _parts;
@@ -47,7 +45,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     private bool _flushing;
     private bool _closed;
 
-    /// <param name="stopped">Told why, when the member has stopped itself.</param>
+    /// <param name="stopped">Called with the reason if the member stops itself.</param>
     public RaftNodeActor(RaftNodeParts parts, RaftNodeFiles files, Action<Exception> stopped)
     {
         _parts = parts;
@@ -85,8 +83,8 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// A node that ends in good order hands the leadership over: after its last transfers, whose commits would wait
-    /// for that, and before its directories. Its member serves the rest of the node until that has ended too.
+    /// Registers the shutdown tasks. A leader hands over after the node's last transfers, whose commits would otherwise
+    /// wait for the handover, and before the directories stop. The member runs until the rest of the node has stopped.
     /// </summary>
     private void Farewell()
     {
@@ -107,7 +105,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             }
             catch (AskTimeoutException)
             {
-                // it ends as if it were killed
+                // The shutdown continues, and the member stops as if it had been killed.
             }
             return Akka.Done.Instance;
         }
@@ -187,7 +185,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Receive<Terminated>(t => _followers.Remove(t.ActorRef));
     }
 
-    /// <summary>The member has stopped itself.</summary>
+    /// <summary>The behavior of a stopped member, which rejects all requests except status queries.</summary>
     private void Stopped(string why)
     {
         Receive<Submit>(m =>
@@ -275,7 +273,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         _stopped(why);
     }
 
-    /// <summary>Answers all that waits and refuses what comes; the files are closed when this ends.</summary>
+    /// <summary>Fails all pending and future requests. The task completes when the files are closed.</summary>
     private Task<Done> Close(string why)
     {
         _closed = true;

@@ -4,12 +4,13 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>What a member is made of.</summary>
-/// <param name="Self">Its name: "host:port" of its actor system's remoting, by which the others reach it.</param>
-/// <param name="Folder">Holds log.db, and what the state machine puts there.</param>
-/// <param name="Machine">Opens the state machine; called on a thread where it may take its time. It may throw what
-///     says that its file is none of ours.</param>
-/// <param name="Seed">Of chance; different on each member and at each start.</param>
+/// <summary>The dependencies of a Raft member.</summary>
+/// <param name="Self">The member's name: the "host:port" at which the other members reach its actor system.</param>
+/// <param name="Folder">The folder for log.db and the state machine's files.</param>
+/// <param name="Machine">
+/// Opens the state machine. It may block, and may throw if the state file does not belong to Eos.
+/// </param>
+/// <param name="Seed">The random seed, which must differ between members and between starts.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftNodeParts(
     MemberId Self,
@@ -22,20 +23,19 @@ public sealed record RaftNodeParts(
 )
 {
     /// <summary>
-    /// Checks the state's file before it is opened, and is told whether the state can be rebuilt. Returns why it has
-    /// moved the file aside, or null.
+    /// Checks the state file before it is opened; the argument is true if the state can be rebuilt. Returns the reason
+    /// if the file was moved aside, or null.
     /// </summary>
     internal Func<bool, string?> CheckState { get; init; } = _ => null;
 }
 
-/// <summary>All settings of a member: `eos.raft`, `eos.raft.log` and `eos.qdb`.</summary>
-/// <param name="Timeouts">Name of the preset of times.</param>
+/// <summary>All settings of a member: <c>eos.raft</c>, <c>eos.raft.log</c> and <c>eos.qdb</c>.</summary>
+/// <param name="Timeouts">The name of the timeout preset.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftNodeSettings(RaftSettings Raft, RaftLogSettings Log, QdbSettings Qdb, string Timeouts)
 {
-    /// <summary>
-    /// Reads the three sections. <see cref="Akka.Configuration.ConfigurationException"/> for a value out of range.
-    /// </summary>
+    /// <summary>Reads the three sections.</summary>
+    /// <exception cref="Akka.Configuration.ConfigurationException">A value is out of range.</exception>
     public static RaftNodeSettings From(Akka.Configuration.Config config)
     {
         var raft = new Settings(config, "eos.raft");
@@ -48,7 +48,7 @@ public sealed record RaftNodeSettings(RaftSettings Raft, RaftLogSettings Log, Qd
     }
 }
 
-/// <summary>The two files of a member, open, and what it starts from.</summary>
+/// <summary>A member's open log and state machine, and its initial Raft state.</summary>
 internal sealed class RaftNodeFiles : IDisposable
 {
     private RaftNodeFiles(
@@ -80,12 +80,11 @@ internal sealed class RaftNodeFiles : IDisposable
 
     public StartReport Report { get; }
 
-    /// <summary>Null: the state is as this member left it.</summary>
+    /// <summary>The rebuild that began at startup, or null if the state was intact.</summary>
     public StateRebuild? Rebuild { get; private init; }
 
-    /// <summary>Opens log and state, waits for their locks, compares them. Blocks.</summary>
-    /// <exception cref="RaftLogRefused">Torn, corrupt, foreign, in use, or older than it was; the message names the
-    ///     file and the cure.</exception>
+    /// <summary>Opens the log and the state, waiting for their locks, and checks that they match. Blocks.</summary>
+    /// <exception cref="RaftLogRefused">A file is torn, corrupt, in use, outdated or not this member's.</exception>
     public static RaftNodeFiles Open(RaftNodeParts parts)
     {
         var upcalls = new Upcalls();
@@ -95,12 +94,12 @@ internal sealed class RaftNodeFiles : IDisposable
         var reserve = new SpaceReserve(parts.Folder, qdb.Reserve, e => upcalls.Say(new Upcalls.SpaceHealth(e)));
         upcalls.Attach(reserve);
         var folder = new MemberFolder(parts.Folder);
-        // Its lock is the folder's: nobody else touches the state.
+        // The log's lock covers the whole folder, so no other process can touch the state.
         var log = File.Exists(folder.Log) ? OpenLog(create: true) : null;
         IStateMachine? machine = null;
         try
         {
-            reserve.Check(); // a state that is opened takes some space
+            reserve.Check(); // Opening the state needs some disk space.
             folder.MarkLogVerified();
             var damage = parts.CheckState(log is not null && RaftStart.CanRebuildState(log.Contents));
             machine = parts.Machine(upcalls);
@@ -159,7 +158,7 @@ internal sealed class RaftNodeFiles : IDisposable
         return new StateRebuild(reason, start.Log.Last.Index);
     }
 
-    /// <summary>Stores what waits and closes both. Blocks.</summary>
+    /// <summary>Blocks until queued writes are stored, and closes the state machine and the log.</summary>
     public void Dispose()
     {
         Upcalls.Detach();

@@ -17,85 +17,85 @@ namespace Eos.Raft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftNodeProtocol
 {
-    // commands within the process
+    // In-process commands.
 
-    /// <summary>Entries for the log, in order; what comes in while the log is busy is proposed together.</summary>
+    /// <summary>Appends entries in order. Entries that arrive while the log is busy are proposed together.</summary>
     public sealed record Submit(ImmutableArray<ISubmission> Submissions);
 
-    /// <summary>Questions to the state.</summary>
+    /// <summary>Reads from the state machine.</summary>
     public sealed record Ask(ImmutableArray<IReading> Readings);
 
     /// <summary>
-    /// Change who belongs to the group; on the leader only. Answered by <see cref="Done"/> when it is committed, else
-    /// by <see cref="NotDone"/>.
+    /// Asks the leader to change the membership. The reply is <see cref="Done"/> once the change is committed, or
+    /// <see cref="NotDone"/>.
     /// </summary>
     public sealed record ChangeMember(RaftProtocol.Change Change, MemberId Member);
 
-    /// <summary>Hand the leadership to that member; on the leader only. <see cref="Done"/>: it is under way.</summary>
+    /// <summary>Asks the leader to hand over to a member. <see cref="Done"/> means the transfer has started.</summary>
     public sealed record HandOver(MemberId To);
 
     /// <summary>
-    /// Have the leader hand over to this member; on a follower. <see cref="Done"/>: the leader is asked.
+    /// Makes a follower ask the leader for the leadership. <see cref="Done"/> means that the request was sent.
     /// </summary>
     public sealed record Coup;
 
     /// <summary>
-    /// This node is about to stop, so if its member leads, another shall. <see cref="Done"/>: it leads no more; else
-    /// <see cref="NotDone"/>, and nothing changes.
+    /// Makes a leader hand over before its node stops. The reply is <see cref="Done"/> once the member is not the
+    /// leader, or <see cref="NotDone"/> if nothing changed.
     /// </summary>
     public sealed record Retire;
 
     /// <summary>
-    /// The member ends: it answers all that waits, and refuses what comes from now on. <see cref="Done"/>: its files
+    /// Stops the member, which fails all pending and future requests. The reply is <see cref="Done"/> once its files
     /// are closed.
     /// </summary>
     public sealed record End;
 
-    // queries within the process
+    // In-process queries.
 
-    /// <summary>Answered by <see cref="MemberStatus"/>, also by a member that has stopped itself.</summary>
+    /// <summary>Requests a <see cref="MemberStatus"/>. A member that has stopped itself still responds.</summary>
     public sealed record DescribeMember;
 
     /// <summary>
-    /// Answered by <see cref="Entries"/>: whole batches from the one that holds that index on, until so many bytes are
-    /// reached.
+    /// Requests whole batches up to a size limit, starting with the one that contains an index. The reply is
+    /// <see cref="Entries"/>.
     /// </summary>
     public sealed record FetchEntries(LogIndex From, ulong MaxBytes);
 
-    /// <summary>The sender is told <see cref="LeadershipChanged"/>, now and at each change, until it ends.</summary>
+    /// <summary>Subscribes the sender to the current and every later <see cref="LeadershipChanged"/>.</summary>
     public sealed record FollowLeadership;
 
-    // replies
+    // Replies.
 
     public sealed record Done;
 
-    /// <summary>Nothing happened, or, with <paramref name="Unknown"/>, it may yet happen.</summary>
+    /// <summary>The request had no effect or, if <paramref name="Unknown"/> is set, may still take effect.</summary>
     public sealed record NotDone(MemberId? Leader, string Why, bool Unknown);
 
-    /// <param name="Previous">The place before the first batch.</param>
-    /// <param name="Batches">None where that index is trimmed or not there yet.</param>
+    /// <param name="Previous">The position before the first batch.</param>
+    /// <param name="Batches">Empty if the requested index has been trimmed or is beyond the end of the log.</param>
     public sealed record Entries(LogPosition Previous, ImmutableArray<LogBatch> Batches);
 
-    // events
+    // Events.
 
-    /// <summary>Who leads, as far as this member knows.</summary>
-    /// <param name="Endpoints">Where the leader's endpoints are; empty texts until it was met.</param>
-    /// <param name="Serves">This member leads, and its first entry of the term is committed.</param>
+    /// <summary>Announces the current leader, as seen by this member.</summary>
+    /// <param name="Endpoints">The leader's endpoints, which are empty until the handshake with the leader.</param>
+    /// <param name="Serves">Whether this member is the leader and has committed its first entry of the term.</param>
     public sealed record LeadershipChanged(Term Term, MemberId? Leader, MemberEndpoints Endpoints, bool Serves);
 
-    // between members
+    // Messages between members.
 
-    /// <summary>Who I am, and what we must agree on.</summary>
-    /// <param name="Group">The Raft group of the cluster.</param>
+    /// <summary>The handshake between members: the sender's identity, and the settings that both must share.</summary>
+    /// <param name="Group">The Raft group within the cluster.</param>
     /// <param name="Cluster">The cluster's id.</param>
-    /// <param name="Fingerprint">Of the times that members must share (<see cref="RaftSettings.Fingerprint"/>).</param>
-    /// <param name="Wire">Version of what members say to each other.</param>
-    /// <param name="Founders">Of a member that has nothing in its log yet: the fingerprint of the members that it
-    ///     believes to found the group; else empty.</param>
-    /// <param name="Trace">What the sender's files have come to.</param>
-    /// <param name="Known">What the sender last knew the other side's files to have come to; null where it knows
-    ///     nothing.</param>
-    /// <param name="Answer">The other side should say the same.</param>
+    /// <param name="Fingerprint">A hash of the shared timing settings (<see cref="RaftSettings.Fingerprint"/>).</param>
+    /// <param name="Wire">The version of the protocol between members.</param>
+    /// <param name="Founders">
+    /// The founding voters, comma-separated, or empty once the sender's log contains a membership.
+    /// </param>
+    /// <param name="Trace">The sender's durable log state.</param>
+    /// <param name="Known">The receiver's log state as last known to the sender, or null if unknown.</param>
+    /// <param name="Answer">Whether the receiver should reply with its own hello.</param>
     public sealed record Hello(
         MemberId Member,
         string Group,
@@ -109,32 +109,32 @@ public static class RaftNodeProtocol
         bool Answer
     );
 
-    /// <summary>My state's digest after that entry.</summary>
+    /// <summary>Reports the digest of the sender's state after the given entry.</summary>
     public sealed record DigestTold(LogIndex Index, string Digest);
 
-    // values
+    // Values.
 
-    /// <summary>Where a member's endpoints are, as "host:port"; empty where it has none.</summary>
+    /// <summary>A member's endpoints as "host:port". An endpoint that the member does not serve is empty.</summary>
     public sealed record MemberEndpoints(string Redis, string Http)
     {
         public static readonly MemberEndpoints None = new("", "");
     }
 
-    /// <summary>What a member tells of itself.</summary>
+    /// <summary>The node info that a member sends to its peers.</summary>
     public sealed record PeerCard(MemberEndpoints Endpoints, string Version);
 
-    /// <summary>How far a leader is with one follower.</summary>
+    /// <summary>The replication status of a follower, as seen by the leader.</summary>
     public enum ReplicaStanding
     {
         Offline = 0,
         UpToDate = 1,
         Lagging = 2,
 
-        /// <summary>It is being sent a snapshot.</summary>
+        /// <summary>The follower is receiving a snapshot.</summary>
         Snapshot = 3,
     }
 
-    /// <param name="SnapshotSent">Bytes of the snapshot that it has, of <paramref name="SnapshotSize"/>.</param>
+    /// <param name="SnapshotSent">The number of snapshot bytes that the follower has received.</param>
     public sealed record ReplicaStatus(
         MemberId Member,
         MemberEndpoints Endpoints,
@@ -145,9 +145,9 @@ public static class RaftNodeProtocol
         string Version
     );
 
-    /// <summary>Where the log and the state are.</summary>
-    /// <param name="LogStart">First index in the log.</param>
-    /// <param name="LogSize">One after the last index, as QuarkDB counts.</param>
+    /// <summary>The progress of a member's log and state machine.</summary>
+    /// <param name="LogStart">The first index in the log.</param>
+    /// <param name="LogSize">The last index plus one, as in QuarkDB.</param>
     public sealed record LogStatus(
         LogIndex LogStart,
         LogIndex LogSize,
@@ -156,14 +156,14 @@ public static class RaftNodeProtocol
         TimeSpan LogTime
     );
 
-    /// <summary>How well the member is.</summary>
-    /// <param name="Trouble">What the disk of log or state says; empty when all is well.</param>
-    /// <param name="Stopped">Why the member has stopped itself; empty while it runs.</param>
-    /// <param name="BlockedWrites">Submissions that wait for their outcome.</param>
-    /// <param name="Strangers">Messages of no peer that were not heard.</param>
+    /// <summary>The health of a member.</summary>
+    /// <param name="Trouble">The current disk error of the log or the state, or empty if there is none.</param>
+    /// <param name="Stopped">The reason why the member stopped itself, or empty while it runs.</param>
+    /// <param name="BlockedWrites">The number of submissions that are waiting for their outcome.</param>
+    /// <param name="Strangers">The number of messages ignored because the sender is not a peer.</param>
     public sealed record MemberHealth(string Trouble, string Stopped, ulong BlockedWrites, ulong Strangers);
 
-    /// <param name="Timeouts">Name of the preset.</param>
+    /// <param name="Timeouts">The name of the timeout preset.</param>
     public sealed record MemberIdentity(
         MemberId Self,
         string Group,
@@ -173,8 +173,8 @@ public static class RaftNodeProtocol
         string Timeouts
     );
 
-    /// <param name="Serves">This member leads, and its first entry of the term is committed.</param>
-    /// <param name="SinceChange">How long ago role, term or leader changed last.</param>
+    /// <param name="Serves">Whether this member is the leader and has committed its first entry of the term.</param>
+    /// <param name="SinceChange">The time since the role, term or leader last changed.</param>
     public sealed record LeadershipStatus(
         RoleKind Role,
         Term Term,
@@ -184,12 +184,11 @@ public static class RaftNodeProtocol
         TimeSpan SinceChange
     );
 
-    /// <summary>A member and where its endpoints are.</summary>
     public sealed record MemberPlace(MemberId Member, MemberEndpoints Endpoints);
 
-    /// <summary>What this member knows of itself and its group.</summary>
-    /// <param name="Replicas">On a leader; else empty.</param>
-    /// <param name="Places">Of all members, this one too; without endpoints where one was not met.</param>
+    /// <summary>The status of a member and of its group, as seen by that member.</summary>
+    /// <param name="Replicas">The status of each follower; empty unless this member is the leader.</param>
+    /// <param name="Places">The endpoints of all members, including this one; empty before a handshake.</param>
     public sealed record MemberStatus(
         MemberIdentity Identity,
         LeadershipStatus Leadership,

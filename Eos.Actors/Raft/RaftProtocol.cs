@@ -17,29 +17,31 @@ namespace Eos.Raft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftProtocol
 {
-    // between members
+    // Messages between members.
 
     public interface IPeerMessage
     {
         Term Term { get; }
     }
 
-    /// <summary>Would you vote for me in the next term? Changes nothing (thesis §9.6).</summary>
+    /// <summary>Requests a pre-vote for the next term, which changes no state (Raft thesis, §9.6).</summary>
     public sealed record AskPreVote(Term Term, LogPosition Last) : IPeerMessage;
 
     public sealed record PreVote(Term Term, bool Granted) : IPeerMessage;
 
     /// <summary>
-    /// Vote for me. <paramref name="ByTransfer"/>: the leader asked me to stand and has given up its lease, so do not
-    /// wait for its silence.
+    /// Requests a vote. <paramref name="ByTransfer"/> means that the leader has given up its lease for the sender, so
+    /// the receiver need not wait for the election timeout.
     /// </summary>
     public sealed record AskVote(Term Term, LogPosition Last, bool ByTransfer) : IPeerMessage;
 
-    /// <summary><paramref name="Veto"/>: you would lose entries that I know to be committed; stop trying.</summary>
+    /// <summary>
+    /// A vote. <paramref name="Veto"/> means that the candidate lacks committed entries and must stop.
+    /// </summary>
     public sealed record Vote(Term Term, bool Granted, bool Veto) : IPeerMessage;
 
     /// <summary>
-    /// Entries after <paramref name="Previous"/>; without any it probes whether the logs agree there.
+    /// Replicates entries after <paramref name="Previous"/>. Without entries, it probes whether the logs match there.
     /// </summary>
     public sealed record Append(
         Term Term,
@@ -49,30 +51,30 @@ public static class RaftProtocol
         Instant SentAt
     ) : IPeerMessage;
 
-    /// <summary>Everything up to <paramref name="Match"/> is on this member's disk.</summary>
+    /// <summary>Acknowledges that all entries up to <paramref name="Match"/> are on the sender's disk.</summary>
     public sealed record Appended(Term Term, LogIndex Match, Instant SentAt) : IPeerMessage;
 
     /// <summary>
-    /// The logs do not agree at the place asked about. <paramref name="Hint"/>: the last place at which they may.
+    /// Rejects an append because the logs differ. <paramref name="Hint"/> is the last position where they may match.
     /// </summary>
-    /// <param name="Asked">The index of the <see cref="Append.Previous"/> that did not fit.</param>
+    /// <param name="Asked">The index of the <see cref="Append.Previous"/> that did not match.</param>
     public sealed record Rejected(Term Term, LogIndex Asked, LogPosition Hint, Instant SentAt) : IPeerMessage;
 
     public sealed record Heartbeat(Term Term, LogIndex Commit, Instant SentAt) : IPeerMessage;
 
     public sealed record Alive(Term Term, Instant SentAt) : IPeerMessage
     {
-        /// <summary>The sender has no state, and needs a snapshot of this entry or a later one. 0: none.</summary>
+        /// <summary>The min index of the snapshot that a sender without a state needs, or 0 if it needs none.</summary>
         internal LogIndex NeedsSnapshotOf { get; init; }
     }
 
-    /// <summary>Stand for election now: the leader steps aside for you.</summary>
+    /// <summary>Makes the receiver start an election immediately, because the leader is handing over to it.</summary>
     public sealed record StandNow(Term Term) : IPeerMessage;
 
-    /// <summary>A follower asks the leader to step aside for it (raft-attempt-coup).</summary>
+    /// <summary>Asks the leader to hand over to the sending follower (raft-attempt-coup).</summary>
     public sealed record AskTransfer(Term Term) : IPeerMessage;
 
-    /// <summary>A piece of a snapshot; its bytes and checksum are put in by the shell that sends it.</summary>
+    /// <summary>A chunk of a snapshot. The sending actor fills in the bytes and the checksum.</summary>
     public sealed record SnapshotChunk(
         Term Term,
         SnapshotInfo Snapshot,
@@ -83,8 +85,8 @@ public static class RaftProtocol
     ) : IPeerMessage;
 
     /// <summary>
-    /// So many bytes of that snapshot are here; go on from there. All of them and <paramref name="Installed"/>: it is
-    /// in use.
+    /// Reports how many bytes of a snapshot have arrived, which is the offset to continue from.
+    /// <paramref name="Installed"/> means that the snapshot is complete and in use.
     /// </summary>
     public sealed record SnapshotProgress(
         Term Term,
@@ -94,34 +96,34 @@ public static class RaftProtocol
         Instant SentAt
     ) : IPeerMessage;
 
-    /// <summary>A snapshot: the state after its position, the membership then, and the size of its bytes.</summary>
+    /// <summary>Describes a snapshot: its log position, the membership there, and its size in bytes.</summary>
     public sealed record SnapshotInfo(LogPosition Position, TimeSpan LogTime, Membership Membership, ulong Size);
 
-    // from the shell to the rules
+    // Inputs from the member's actor to the Raft rules.
 
     public interface IInput
     {
         Instant Now { get; }
     }
 
-    /// <summary>Time passes; often enough that no deadline is met late by more than a tenth of a heartbeat.</summary>
+    /// <summary>A timer tick, frequent enough that no deadline is late by more than a tenth of a heartbeat.</summary>
     public sealed record Tick(Instant Now) : IInput;
 
     public sealed record Received(Instant Now, MemberId From, IPeerMessage Message) : IInput;
 
-    /// <summary>Commands to replicate together; <paramref name="Tag"/> comes back with where they were put.</summary>
+    /// <summary>Proposes commands as one batch. <paramref name="Tag"/> identifies it in the response.</summary>
     public sealed record Propose(Instant Now, ulong Tag, uint Count, ReadOnlyMemory<byte> Payload) : IInput;
 
-    /// <summary>A read wants to know from which applied index on its answer is current.</summary>
+    /// <summary>Requests the index that must be applied before a read is up to date.</summary>
     public sealed record AskRead(Instant Now, ulong Tag) : IInput;
 
-    /// <summary>The log's disk has everything up to there.</summary>
+    /// <summary>Reports that the log is on disk up to a position.</summary>
     public sealed record Stored(Instant Now, LogPosition UpTo) : IInput;
 
-    /// <summary>The state machine has applied everything up to there.</summary>
+    /// <summary>Reports that the state machine has applied all entries up to an index.</summary>
     public sealed record Applied(Instant Now, LogIndex UpTo) : IInput;
 
-    /// <summary>The log's disk can't take entries (full, broken): no leading until <see cref="DiskWorks"/>.</summary>
+    /// <summary>Reports a full or broken log disk. The member can't lead until <see cref="DiskWorks"/>.</summary>
     public sealed record DiskFails(Instant Now) : IInput;
 
     public sealed record DiskWorks(Instant Now) : IInput;
@@ -136,88 +138,86 @@ public static class RaftProtocol
 
     public sealed record ChangeMembership(Instant Now, ulong Tag, Change Change, MemberId Member) : IInput;
 
-    /// <summary>Hand the leadership to that member.</summary>
+    /// <summary>Transfers the leadership to another member.</summary>
     public sealed record Transfer(Instant Now, ulong Tag, MemberId To) : IInput;
 
-    /// <summary>This member is about to stop: another shall lead.</summary>
+    /// <summary>Hands the leadership to another member, because this one is about to stop.</summary>
     public sealed record Retire(Instant Now, ulong Tag) : IInput;
 
-    /// <summary>A snapshot of the state has been made: the log before it may go.</summary>
-    /// <param name="Free">Up to there it may go even where that leaves fewer entries than are kept otherwise: they
-    ///     are large.</param>
+    /// <summary>Reports a new snapshot of the state, which allows the log before it to be trimmed.</summary>
+    /// <param name="Free">The index up to which the log's size limit overrides the number of entries to keep.</param>
     public sealed record SnapshotMade(Instant Now, SnapshotInfo Snapshot, LogIndex Free = default) : IInput;
 
     /// <summary>
-    /// The snapshot that was to be sent to that member is not there any more: a newer one takes its place, and its
-    /// first piece is on its way.
+    /// Reports that the snapshot to be sent to a member was replaced by a newer one, whose first chunk is being sent.
     /// </summary>
     public sealed record SnapshotReplaced(Instant Now, MemberId For, SnapshotInfo Snapshot) : IInput;
 
-    /// <summary>This member wants to lead: the leader is asked to hand over.</summary>
+    /// <summary>Asks the leader to hand over to this member.</summary>
     public sealed record AttemptCoup(Instant Now, ulong Tag) : IInput;
 
-    /// <summary>A received snapshot is complete, checked and in use as the state.</summary>
+    /// <summary>Reports that a received snapshot is complete, verified and installed as the state.</summary>
     public sealed record SnapshotInstalled(Instant Now, MemberId From, SnapshotInfo Snapshot, Instant SentAt) : IInput;
 
-    // from the rules to the shell, in order of durability
+    // Effects from the Raft rules to the member's actor, in order of durability.
 
     public abstract record Effect;
 
     /// <summary>
-    /// A barrier: the effects after it, and those of later steps that follow a barrier of their own, wait until this
-    /// and everything persisted before is on stable storage.
+    /// Writes to the log and acts as a barrier. The effects after it, and those that follow a barrier in later steps,
+    /// wait until this write and all earlier ones are on stable storage.
     /// </summary>
-    /// <param name="TruncateFrom">Drop the log from there on first.</param>
+    /// <param name="TruncateFrom">The index from which the log is truncated before the batches are appended.</param>
     public sealed record Persist(Term Term, MemberId? Vote, LogIndex? TruncateFrom, ImmutableArray<LogBatch> Batches)
         : Effect;
 
     public sealed record Send(MemberId To, IPeerMessage Message) : Effect;
 
-    /// <summary>Everything up to there is committed and on this member's disk: apply it.</summary>
+    /// <summary>Applies the entries up to an index, which are committed and on this member's disk.</summary>
     public sealed record Commit(LogIndex UpTo) : Effect;
 
     /// <summary>
-    /// The proposal was put into the log there; its fate is told by <see cref="Commit"/>, or by <see cref="Lost"/> to
-    /// be unknown.
+    /// Reports where a proposal was appended. A later <see cref="Commit"/> confirms it, or <see cref="Lost"/> makes its
+    /// outcome unknown.
     /// </summary>
     public sealed record Accepted(ulong Tag, LogIndex First, LogIndex Last) : Effect;
 
-    /// <summary>The request was not taken: nothing happened.</summary>
+    /// <summary>Reports that a request was rejected and had no effect.</summary>
     public sealed record NotTaken(ulong Tag, MemberId? Leader, string Why) : Effect;
 
-    /// <summary>The leadership is lost: the fate of accepted proposals above that index is unknown here.</summary>
+    /// <summary>Reports lost leadership. The outcome of accepted proposals above the index is unknown.</summary>
     public sealed record Lost(LogIndex Above) : Effect;
 
     /// <summary>
-    /// Answer the read from a state that has applied <paramref name="At"/> — if, with the value in hand, the lease
-    /// still holds (<see cref="Lease.Holds"/>) or <paramref name="Confirmed"/>.
+    /// Serves a read once <paramref name="At"/> is applied. The result is valid only if <paramref name="Confirmed"/> is
+    /// set or the lease still holds after the value was read (<see cref="Lease.Holds"/>).
     /// </summary>
     public sealed record ReadFrom(ulong Tag, LogIndex At, bool Confirmed) : Effect;
 
-    /// <summary>A change of membership or a transfer that was asked for is under way.</summary>
+    /// <summary>Reports that a requested membership change or leadership transfer has started.</summary>
     public sealed record Taken(ulong Tag) : Effect;
 
-    /// <summary>Send that member the snapshot's bytes from an offset on, one chunk.</summary>
+    /// <summary>Sends a member one chunk of a snapshot, starting at an offset.</summary>
     public sealed record SendSnapshot(MemberId To, SnapshotInfo Snapshot, ulong Offset, Instant SentAt) : Effect;
 
     /// <summary>
-    /// Keep that chunk, if its checksum is right and it fits; answer with what is there now; install when complete.
+    /// Stores a valid chunk, replies with the progress, and installs the snapshot once it is complete.
     /// </summary>
     public sealed record KeepChunk(MemberId From, SnapshotChunk Chunk) : Effect;
 
-    /// <summary>The log up to and including that index is not needed any more.</summary>
+    /// <summary>Trims the log up to and including an index.</summary>
     public sealed record Trim(LogIndex UpTo) : Effect;
 
     /// <summary>
-    /// Read entries from the log's disk for a member that is behind the tail held in memory, and feed them back with
+    /// Reads entries from disk for a member that is behind the in-memory tail. The result comes back as
     /// <see cref="LogRead"/>.
     /// </summary>
     public sealed record ReadLog(MemberId For, LogIndex From, ulong MaxBytes) : Effect;
 
-    /// <summary>What <see cref="ReadLog"/> found; empty when it was trimmed meanwhile.</summary>
+    /// <summary>The result of <see cref="ReadLog"/>, which is empty if the entries have been trimmed.</summary>
     public sealed record LogRead(Instant Now, MemberId For, LogPosition Previous, ImmutableArray<LogBatch> Batches)
         : IInput;
 
-    /// <summary>Something that operators should know.</summary>
+    /// <summary>Logs a message for operators.</summary>
     public sealed record Note(string Text) : Effect;
 }

@@ -8,20 +8,18 @@ using Eos.Kernel;
 namespace Eos.Raft;
 
 /// <summary>
-/// Settings of a member: `eos.raft`. Times and drift are shared by all members; members that differ in them refuse each
-/// other.
+/// The Raft settings, from <c>eos.raft</c>. Members with different timing settings reject each other.
 /// </summary>
-/// <param name="ElectionMin">Shortest silence after which a follower may stand for election.</param>
-/// <param name="ElectionMax">Longest such silence; each wait is drawn between the two.</param>
-/// <param name="Heartbeat">Time between a leader's heartbeats.</param>
-/// <param name="ClockDrift">How much faster one member's clock may run than another's, as a fraction (0.01: one
-///     percent).</param>
-/// <param name="Window">Append messages that may be unanswered per follower.</param>
-/// <param name="MessageBytes">Payload of one append message at most, unless one batch alone is larger.</param>
-/// <param name="KeepEntries">Entries kept behind the snapshot for followers that lag.</param>
-/// <param name="TailEntries">Batches held in memory.</param>
-/// <param name="TailBytes">Their bytes.</param>
-/// <param name="PromoteWithin">An observer this close to the leader's log may be promoted.</param>
+/// <param name="ElectionMin">The min time without a leader's message before a follower starts an election.</param>
+/// <param name="ElectionMax">The max election timeout; each timeout is chosen randomly between min and max.</param>
+/// <param name="Heartbeat">The interval between a leader's heartbeats.</param>
+/// <param name="ClockDrift">How much faster one member's clock may run than another's (0.01 is 1%).</param>
+/// <param name="Window">The max number of unacknowledged append messages per follower.</param>
+/// <param name="MessageBytes">The max payload of an append message; a single batch may exceed it.</param>
+/// <param name="KeepEntries">The number of entries kept before the snapshot for lagging followers.</param>
+/// <param name="TailEntries">The number of batches kept in memory.</param>
+/// <param name="TailBytes">The size of the batches kept in memory, in bytes.</param>
+/// <param name="PromoteWithin">The max lag, in entries, at which an observer may be promoted.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSettings(
     TimeSpan ElectionMin,
@@ -36,12 +34,11 @@ public sealed record RaftSettings(
     ulong PromoteWithin
 )
 {
-    /// <summary>
-    /// Reads `eos.raft` with the preset that it names. <see cref="ConfigurationException"/> for a value out of range.
-    /// </summary>
+    /// <summary>Reads <c>eos.raft</c> and the timeout preset that it names.</summary>
+    /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static RaftSettings From(Settings s) => From(s, s.Text("timeouts"));
 
-    /// <summary>The same with the times of that preset.</summary>
+    /// <summary>Reads <c>eos.raft</c> with the given timeout preset.</summary>
     public static RaftSettings From(Settings s, string preset)
     {
         var times = s.Section("presets").Section(preset);
@@ -61,11 +58,13 @@ public sealed record RaftSettings(
         return settings;
     }
 
-    /// <summary>How long a quorum's answer lets the leader read alone, on its own clock (thesis §6.4.1): voters refuse
-    /// elections for <see cref="ElectionMin"/> on theirs, which may run faster.</summary>
+    /// <summary>
+    /// The leader's read lease after a quorum responds, by its own clock (Raft thesis, §6.4.1). Voters reject elections
+    /// for <see cref="ElectionMin"/> by their clocks, which may run faster.
+    /// </summary>
     public TimeSpan LeaseDuration => ElectionMin / (1 + 2 * ClockDrift);
 
-    /// <summary>Of what members must agree on; they compare it when they connect.</summary>
+    /// <summary>A hash of the settings that all members must share. Members compare it when they connect.</summary>
     public string Fingerprint
     {
         get
@@ -111,12 +110,11 @@ public sealed record RaftSettings(
     }
 }
 
-/// <summary>Settings of a log's file: `eos.raft.log`.</summary>
-/// <param name="RetryInterval">Between two tries of a write that the disk refused.</param>
-/// <param name="CheckpointAfter">Bytes of the write-ahead file after which they are moved to the database.</param>
-/// <param name="LockWait">How long to wait at opening for another process that still has the file.</param>
-/// <param name="KeepBytes">Bytes of entries kept behind the snapshot, if the entries that are kept otherwise take
-///     more.</param>
+/// <summary>The settings of the log file, from <c>eos.raft.log</c>.</summary>
+/// <param name="RetryInterval">The delay before a write is retried after a disk error.</param>
+/// <param name="CheckpointAfter">The size of the write-ahead file, in bytes, that triggers a checkpoint.</param>
+/// <param name="LockWait">How long opening the file waits for another process to release it.</param>
+/// <param name="KeepBytes">The size limit for the entries kept before the snapshot, in bytes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogSettings(TimeSpan RetryInterval, long CheckpointAfter, TimeSpan LockWait, long KeepBytes)
 {

@@ -76,14 +76,14 @@ public readonly record struct LogPosition(Term Term, LogIndex Index) : IComparab
     }
 }
 
-/// <summary>What a batch of entries is. Values are stored: append only.</summary>
+/// <summary>The kind of a batch. The values are stored, so only add new ones.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum BatchKind
 {
-    /// <summary>Commands of the state machine.</summary>
+    /// <summary>Commands for the state machine.</summary>
     Commands = 0,
 
-    /// <summary>A new leader's first entry; it leads in earnest once this is applied.</summary>
+    /// <summary>A new leader's first entry. The leader starts serving once it is applied.</summary>
     Marker = 1,
 
     /// <summary>A new membership.</summary>

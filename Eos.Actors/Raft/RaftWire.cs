@@ -4,9 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>
-/// The bytes of what members of a Raft group say to each other, and of the memberships in their logs.
-/// </summary>
+/// <summary>Defines the encoding of the messages between Raft members, and of the memberships in their logs.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftWire
 {
@@ -26,7 +24,7 @@ public static class RaftWire
         r => new LogPosition(new Term(r.UInt(1)), new LogIndex(r.UInt(2)))
     );
 
-    /// <summary>Also the payload of a membership's row in the log.</summary>
+    /// <summary>The codec of a membership, also used for the payload of its row in the log.</summary>
     public static readonly Shape<Membership> Members = new(
         "raft-membership",
         (v, w) =>
@@ -227,7 +225,7 @@ public static class RaftWire
             ),
         ];
 
-    /// <summary>What members' shells say to each other.</summary>
+    /// <summary>The messages that the members' actors handle outside the Raft rules.</summary>
     private static IEnumerable<Manifest> ShellManifests =>
         [
             Manifest.Create<RaftNodeProtocol.Hello>(

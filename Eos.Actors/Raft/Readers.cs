@@ -2,11 +2,10 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>
-/// Readings of this member: gathered for the next question to the rules, or waiting for the rules' answer.
-/// </summary>
-/// <param name="current">Whether the lease holds at the moment of the call; asked on the state's threads with the
-///     value in hand.</param>
+/// <summary>Batches this member's reads, and holds them until the Raft rules return their read index.</summary>
+/// <param name="current">
+/// Checks whether the lease still holds. Called on the state machine's threads after a value has been read.
+/// </param>
 internal sealed class Readers(IStateMachine machine, Upcalls upcalls, QdbLimits limits, Func<bool> current)
 {
     private static readonly Func<bool> Confirmed = () => true;
@@ -28,7 +27,7 @@ internal sealed class Readers(IStateMachine machine, Upcalls upcalls, QdbLimits 
         _count++;
     }
 
-    /// <summary>What was gathered is asked for under that tag.</summary>
+    /// <summary>Registers the collected reads under the tag of their read index request.</summary>
     public void Asked(ulong tag)
     {
         _asked.Add(tag, _gathered);
@@ -55,7 +54,7 @@ internal sealed class Readers(IStateMachine machine, Upcalls upcalls, QdbLimits 
         return true;
     }
 
-    /// <summary>The member ends.</summary>
+    /// <summary>Fails all pending reads because the member is stopping.</summary>
     public void Close(string why)
     {
         foreach (var r in _asked.Values.SelectMany(r => r).Concat(_gathered))

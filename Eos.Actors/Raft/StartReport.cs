@@ -4,9 +4,8 @@ using Eos.Kernel;
 namespace Eos.Raft;
 
 /// <summary>
-/// Tells operators how a member's start went: what its files were opened with, and when its state had applied
-/// everything that its log had then. What lies between the two is work that the state had not in its file when the
-/// member ended.
+/// Creates the startup log lines of a member: one when its files are open, and one when the state machine has caught up
+/// with the log. The time between them is spent replaying entries that the state file did not yet contain.
 /// </summary>
 internal sealed class StartReport(RaftState start, Instant begun, Instant opened)
 {
@@ -17,7 +16,7 @@ internal sealed class StartReport(RaftState start, Instant begun, Instant opened
         + $"{start.Log.Base.Index.Next} to {start.Log.Last.Index}, the state has applied "
         + $"{start.AppliedUpTo}, so {start.Log.Last.Index - start.AppliedUpTo} are to be applied again";
 
-    /// <summary>Once: the line that tells of the end of the start.</summary>
+    /// <summary>Returns the log line for the end of the replay, exactly once, and null on all other calls.</summary>
     public string? Applied(LogIndex upTo, Instant now)
     {
         if (_done || upTo < start.Log.Last.Index)

@@ -1,12 +1,12 @@
 namespace Eos.Raft;
 
 /// <summary>
-/// A member has lost its state, but not its log. It keeps voting and acknowledging entries meanwhile.
+/// The rebuild of a member's lost state. The member still has its log, so it keeps voting and acknowledging entries.
 /// </summary>
-/// <param name="Until">The state is complete again when it has applied this entry.</param>
+/// <param name="Until">The entry that must be applied for the state to be complete again.</param>
 internal sealed record StateRebuild(string Reason, LogIndex Until)
 {
-    /// <summary>What operators are told.</summary>
+    /// <summary>Returns the status text for operators, or an empty string once the rebuild is complete.</summary>
     public string Describe(RaftState state)
     {
         if (state.AppliedUpTo >= Until && !state.NeedsSnapshot)
@@ -18,11 +18,11 @@ internal sealed record StateRebuild(string Reason, LogIndex Until)
     }
 }
 
-/// <summary>A majority of the members agrees on another digest than this member has.</summary>
+/// <summary>Indicates that this member's state digest differs from the one that a majority agrees on.</summary>
 internal sealed class StateDivergedException(LogIndex index)
     : InvalidOperationException(
         $"after entry {index} this member's state differs from that of a majority: it is rebuilt at the next start"
     );
 
-/// <summary>A member has stopped because a file is damaged. Its next start repairs that if it can.</summary>
+/// <summary>Indicates that a member stopped because of a damaged file. The next start tries to repair it.</summary>
 internal sealed class MemberDamagedException(Exception cause) : InvalidOperationException(cause.Message, cause);

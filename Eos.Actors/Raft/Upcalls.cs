@@ -5,45 +5,45 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// What the threads of log and state have to say to the member's actor. It is put here and the actor is woken once,
-/// however much comes: a thousand stored writes are one turn.
+/// Queues notifications from the log and state machine threads to the member's actor. The actor is woken only once for
+/// any number of queued notifications.
 /// </summary>
 internal sealed class Upcalls : IStateMachineOwner
 {
-    /// <summary>Something waits: see <see cref="TryTake"/>.</summary>
+    /// <summary>Signals that notifications are queued; see <see cref="TryTake"/>.</summary>
     public sealed record Wake
     {
         public static readonly Wake Instance = new();
     }
 
-    /// <summary>A write and all before it are on stable storage.</summary>
+    /// <summary>Reports that a write and all earlier writes are on stable storage.</summary>
     public sealed record Stored(LogWrite Write, LogPosition End);
 
-    /// <summary>The log's disk refuses, or works again.</summary>
+    /// <summary>Reports a disk error of the log, or recovery if the error is null.</summary>
     public sealed record LogHealth(Exception? Trouble);
 
-    /// <summary>The state's disk refuses, or works again.</summary>
+    /// <summary>Reports a disk error of the state machine, or recovery if the error is null.</summary>
     public sealed record StateHealth(Exception? Trouble);
 
-    /// <summary>Snapshots can't be written, or can again.</summary>
+    /// <summary>Reports that snapshots can't be written, or recovery if the error is null.</summary>
     public sealed record SnapshotHealth(Exception? Trouble);
 
-    /// <summary>The member lives on what it had reserved of its disk, or no longer does.</summary>
+    /// <summary>Reports that the member is using its reserved disk space, or recovery if the error is null.</summary>
     public sealed record SpaceHealth(Exception? Trouble);
 
     public sealed record StateKept(SnapshotInfo Snapshot);
 
     public sealed record StateFailed(Exception Why);
 
-    /// <summary>Entries that were read back for the state.</summary>
+    /// <summary>Entries read from the log for the state machine.</summary>
     public sealed record ReadBack(RaftLogSlice Slice);
 
-    /// <summary>Entries that were read back for a follower.</summary>
+    /// <summary>Entries read from the log for a follower.</summary>
     public sealed record ReadFor(MemberId For, RaftLogSlice Slice);
 
     public sealed record Piece(SendSnapshot Asked, SnapshotPiece Found);
 
-    /// <summary>It is remembered that this last piece completes a snapshot.</summary>
+    /// <summary>Reports that the log has recorded the pending snapshot, so its last chunk can be imported.</summary>
     public sealed record Expected(MemberId From, SnapshotChunk Last);
 
     public sealed record Kept(MemberId From, SnapshotChunk Chunk, ulong Received, bool Installed);
@@ -59,26 +59,26 @@ internal sealed class Upcalls : IStateMachineOwner
     private ulong _applied;
     private int _woken;
 
-    /// <summary>The state has applied everything up to there and shows it to readers.</summary>
+    /// <summary>The index up to which entries are applied and visible to reads.</summary>
     public LogIndex AppliedUpTo => new(Volatile.Read(ref _applied));
 
-    /// <summary>Where the state finds what it has applied and lost.</summary>
+    /// <summary>Sets the log from which the state machine rereads applied entries that its disk has lost.</summary>
     public void Attach(RaftLog log) => Volatile.Write(ref _log, log);
 
-    /// <summary>Looked at when a file was synced, or could not be.</summary>
+    /// <summary>Sets the space reserve, which is checked after each snapshot and each change of disk health.</summary>
     public void Attach(SpaceReserve reserve) => Volatile.Write(ref _reserve, reserve);
 
-    /// <summary>From now on that actor is woken.</summary>
+    /// <summary>Sets the actor to wake, and wakes it.</summary>
     public void Attach(IActorRef actor)
     {
         Volatile.Write(ref _actor, actor);
         actor.Tell(Wake.Instance);
     }
 
-    /// <summary>Nobody listens any more.</summary>
+    /// <summary>Stops waking the actor.</summary>
     public void Detach() => Volatile.Write(ref _actor, null);
 
-    /// <summary>Called by the actor before it takes: what comes later wakes it again.</summary>
+    /// <summary>Re-enables wake-ups. The actor calls this before it drains the queue.</summary>
     public void Listen() => Interlocked.Exchange(ref _woken, 0);
 
     public bool TryTake(out object said) => _queue.TryDequeue(out said!);
@@ -102,7 +102,7 @@ internal sealed class Upcalls : IStateMachineOwner
         WakeUp();
     }
 
-    /// <summary>On the log's thread.</summary>
+    /// <summary>Reports a change in the health of the log's disk. Called on the log's thread.</summary>
     public void LogDisk(Exception? trouble)
     {
         Volatile.Read(ref _reserve)?.Check();
@@ -135,7 +135,7 @@ internal sealed class Upcalls : IStateMachineOwner
     }
 }
 
-/// <summary>One write of the log, and what waits for it.</summary>
+/// <summary>A log write, and the effects that wait for it.</summary>
 internal sealed class LogWrite(Persist what)
 {
     public Persist What { get; } = what;

@@ -4,12 +4,12 @@ using Eos.Wire;
 namespace Eos.Remoting;
 
 /// <summary>
-/// A message of Hyperion for a node that may not know Hyperion. <see cref="MessageSerializer"/> writes the message
-/// alone, by its manifest.
+/// Wraps a message that normally uses Hyperion, for a node that may not support Hyperion.
+/// <see cref="MessageSerializer"/> writes only the inner message, using its manifest.
 /// </summary>
 internal sealed record AsProtobuf(object Message)
 {
-    /// <summary>The message as nodes of that level read it.</summary>
+    /// <summary>Returns the message in a form that nodes at the given message level can read.</summary>
     public static object Below(int level, object message, ManifestTable table) =>
         level >= MessageLevels.Hyperion
             ? message

@@ -6,9 +6,9 @@ using Eos.Kernel;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Who calls, in the clear: where others name the server that they want (SNI), a system names itself, as
-/// `p2552.host1.example.org`. By it the other side finds the connection when it has something to say, and its log tells
-/// apart who share an address.
+/// Encodes the caller's address in the unencrypted TLS server name (SNI), as in <c>p2552.host1.example.org</c>. The
+/// receiver uses it to find the connection when it sends to the caller, and to distinguish callers that share an IP
+/// address in its log.
 /// </summary>
 internal static class CallerName
 {
@@ -17,7 +17,7 @@ internal static class CallerName
             ? ""
             : $"p{self.Port}.{self.Host}";
 
-    /// <summary>As `host:port`, or what else it is.</summary>
+    /// <summary>Returns the caller as <c>host:port</c>, or the name itself if it has another form.</summary>
     public static string Read(string sent)
     {
         var (_, name) = KeyPins.SplitHint(sent);

@@ -6,12 +6,12 @@ using Eos.Kernel;
 
 namespace Eos.Remoting;
 
-/// <summary>A secret of the key file, and the key pair that every holder derives from it.</summary>
+/// <summary>A secret from the key file, and the key pair that every holder derives from it.</summary>
 internal sealed class ClusterKey
 {
     public ClusterKey(string secret)
     {
-        // The cleared bit keeps the number below the order of the curve.
+        // Clearing the top bit keeps the private key below the order of the curve.
         var number = HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), "eos remoting"u8);
         number[0] &= 0x7F;
         using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = number });
@@ -28,7 +28,7 @@ internal sealed class ClusterKey
 
     public string Secret { get; }
 
-    /// <summary>Of the public key; no secret.</summary>
+    /// <summary>The fingerprint of the public key, which is not secret.</summary>
     public string Fingerprint { get; }
 
     public SslStreamCertificateContext Certificate { get; }
@@ -36,13 +36,13 @@ internal sealed class ClusterKey
     public static string NewSecret() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
 }
 
-/// <summary>The keys that a system accepts.</summary>
-/// <param name="Next">From `eos key rotate` until `eos key retire` ends the current one; else null.</param>
+/// <summary>The cluster keys that a node or client accepts.</summary>
+/// <param name="Next">The new key between <c>eos key rotate</c> and <c>eos key retire</c>, otherwise null.</param>
 internal sealed record ClusterKeys(ClusterKey Current, ClusterKey? Next)
 {
     public KeyPins Pins => new(Next is null ? Current.Fingerprint : $"{Next.Fingerprint} {Current.Fingerprint}");
 
-    /// <summary>The key whose fingerprint begins so; else the one that every holder of the key file has.</summary>
+    /// <summary>Returns the next key if the hint matches its fingerprint, otherwise the current key.</summary>
     public ClusterKey Choose(string hint) =>
         hint.Length > 0 && Next is not null && Next.Fingerprint.StartsWith(hint, StringComparison.Ordinal)
             ? Next

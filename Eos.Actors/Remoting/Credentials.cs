@@ -8,9 +8,9 @@ using Eos.Kernel;
 namespace Eos.Remoting;
 
 /// <summary>
-/// What a system shows by TLS when it connects, and whom it accepts. By default both follow from the client key of the
-/// key file: every holder derives the same key pair and accepts that public key only. With a certificate file of its
-/// own, a system accepts whom the authorities in that file have signed.
+/// The TLS credentials of an actor system, and its rule for accepting peers. By default, both come from the client key
+/// in the key file: every holder derives the same key pair and accepts only that public key. With a certificate file, a
+/// system accepts peers signed by the authorities in that file.
 /// </summary>
 internal sealed class Credentials
 {
@@ -36,24 +36,24 @@ internal sealed class Credentials
         _judge = judge;
     }
 
-    /// <summary>Whether there is anything to show.</summary>
+    /// <summary>Whether a key or a certificate is configured.</summary>
     public bool Exist => _ring is not null || AreOfFile;
 
-    /// <summary>Whether they come from a certificate file.</summary>
+    /// <summary>Whether the credentials come from a certificate file.</summary>
     public bool AreOfFile => _ofFile is not null;
 
-    /// <param name="ring">The keys of the configuration, if the caller has them already.</param>
+    /// <param name="ring">The configured keys, if the caller has already loaded them.</param>
     /// <exception cref="ConfigurationException">The certificate file can't be used.</exception>
     public static Credentials From(Config config, KeyRing? ring = null) =>
         config.GetString(CertificatePath, "") is { Length: > 0 } path
             ? OfFile(path, config.GetString(CertificatePassword, ""))
             : new Credentials(ring ?? KeyRing.From(config));
 
-    /// <summary>Whether the other side of a connection has proved itself by a key that counts no longer.</summary>
+    /// <summary>Checks whether a peer's certificate belongs to a key that is no longer accepted.</summary>
     public bool IsRetired(X509Certificate? shown) => _ring is not null && !_ring.Keys.Pins.Accepts(shown);
 
-    /// <summary>Opens TLS on an accepted connection.</summary>
-    /// <exception cref="RefusedException">The other side is not accepted, or does not accept this one.</exception>
+    /// <summary>Performs the TLS handshake on an incoming connection.</summary>
+    /// <exception cref="RefusedException">Either side rejects the other.</exception>
     public Task<SslStream> AcceptAsync(Stream connection, CancellationToken cancel) =>
         OpenAsync(connection, (stream, verdict) =>
             stream.AuthenticateAsServerAsync(
@@ -63,10 +63,10 @@ internal sealed class Credentials
             )
         );
 
-    /// <summary>Opens TLS on a connection that this system has made.</summary>
-    /// <exception cref="RefusedException">The other side is not accepted, or does not accept this one.</exception>
-    /// <param name="self">What the other side may know of this one: see <see cref="CallerName"/>.</param>
-    /// <param name="isNode">It offers its <see cref="MessageLevels"/>.</param>
+    /// <summary>Performs the TLS handshake on an outgoing connection.</summary>
+    /// <param name="self">The name that this system sends to the peer; see <see cref="CallerName"/>.</param>
+    /// <param name="isNode">Whether to offer this build's <see cref="MessageLevels"/>, as nodes do.</param>
+    /// <exception cref="RefusedException">Either side rejects the other.</exception>
     public Task<SslStream> ConnectAsync(Stream connection, string self, bool isNode, CancellationToken cancel) =>
         OpenAsync(connection, (stream, verdict) =>
             stream.AuthenticateAsClientAsync(ClientOptions(self, isNode, verdict), cancel)
@@ -83,7 +83,9 @@ internal sealed class Credentials
             RemoteCertificateValidationCallback = verdict.Validate,
         };
 
-    /// <summary>With two keys, it asks for the new one, and answers with the key that the server has shown.</summary>
+    /// <summary>
+    /// Creates the client's TLS options. With two keys, the client asks for the new one and uses the server's choice.
+    /// </summary>
     private SslClientAuthenticationOptions ClientOptions(string self, bool isNode, Verdict verdict)
     {
         var keys = _ring?.Keys;
@@ -132,8 +134,8 @@ internal sealed class Credentials
     }
 
     /// <summary>
-    /// Waits for the other side to close. A socket that is closed with something unread takes back what it has sent:
-    /// here the reason of the refusal.
+    /// Waits for the peer to close the connection. Closing a socket with unread data resets it, which would discard the
+    /// alert that explains the rejection.
     /// </summary>
     private static async Task LetReadAsync(Stream connection)
     {
@@ -145,7 +147,7 @@ internal sealed class Credentials
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // it has gone, or does not go
+            // The peer has disconnected or the wait timed out; the connection is closed either way.
         }
     }
 
@@ -202,10 +204,10 @@ internal sealed class Credentials
         return chain.Build(certificate);
     }
 
-    /// <summary>What one handshake has shown of the other side.</summary>
+    /// <summary>Validates the peer's certificate during one handshake, and keeps the result.</summary>
     private sealed class Verdict(Func<X509Certificate2, string?> judge)
     {
-        /// <summary>Why the other side is refused; null: it is not.</summary>
+        /// <summary>The reason why the peer was rejected, or null if it was not.</summary>
         public string? Refusal { get; private set; }
 
         public bool Validate(object sender, X509Certificate? other, X509Chain? chain, SslPolicyErrors errors)
@@ -218,11 +220,9 @@ internal sealed class Credentials
     }
 }
 
-/// <summary>
-/// One side does not accept the other. The message says why, as the end of a sentence about the other side.
-/// </summary>
+/// <summary>Thrown when either side of a connection rejects the other. In the message, "it" is the peer.</summary>
 internal sealed class RefusedException(string message, Exception? cause = null) : Exception(message, cause)
 {
-    /// <summary>What the side that has called says it is; may be empty.</summary>
+    /// <summary>The unverified name that the connecting side sent, which may be empty.</summary>
     public string Caller { get; init; } = "";
 }

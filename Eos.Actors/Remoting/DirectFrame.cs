@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace Eos.Remoting;
 
 /// <summary>
-/// A message of Eos on its way from actor to actor: a first byte that none of the engine's frames has, the lengths of
-/// what follows, the paths of receiver and sender, the manifest, and the message.
+/// Encodes an Eos message that bypasses Akka.Remote: a first byte that no Akka frame starts with, the field lengths,
+/// the recipient and sender paths, the manifest, and the message.
 /// </summary>
 internal static class DirectFrame
 {
@@ -17,8 +17,8 @@ internal static class DirectFrame
 
     public static bool IsOne(ReadOnlySpan<byte> frame) => frame.Length >= HeadSize && frame[0] == First;
 
-    /// <summary>Null: a path is longer than any should be.</summary>
-    /// <param name="sender">Empty: there is none.</param>
+    /// <summary>Encodes a message as a frame. Returns null if a path is too long.</summary>
+    /// <param name="sender">The sender's path, or empty if there is no sender.</param>
     public static ByteString? Write(byte[] recipient, byte[] sender, Manifest manifest, object message)
     {
         if (recipient.Length > LongestPath || sender.Length > LongestPath)
@@ -42,7 +42,7 @@ internal static class DirectFrame
         return UnsafeByteOperations.UnsafeWrap(frame);
     }
 
-    /// <exception cref="InvalidDataException">It is torn, or its message is not known here.</exception>
+    /// <exception cref="InvalidDataException">The frame is truncated, or its manifest is unknown.</exception>
     public static (ReadOnlyMemory<byte> Recipient, ReadOnlyMemory<byte> Sender, object Message) Read(
         byte[] frame,
         ManifestTable? messages

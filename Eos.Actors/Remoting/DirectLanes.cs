@@ -7,9 +7,9 @@ using Eos.Wire;
 namespace Eos.Remoting;
 
 /// <summary>
-/// The open connections of an actor system, by whom they lead to. Messages of Eos are written into them by who sends
-/// them, and given to their receiver by who reads them, past the engine's own four actors on that way. As with the
-/// engine, a message may be lost, and those of one actor to another keep their order: see <see cref="Lane"/>.
+/// The open connections of an actor system, by peer address. Senders write Eos messages straight to a connection and
+/// its reader delivers them, bypassing four Akka.Remote actors. As with Akka.Remote, a message may be lost, and order
+/// is kept between each sender and recipient; see <see cref="Lane"/>.
 /// </summary>
 internal sealed class DirectLanes
 {
@@ -28,20 +28,20 @@ internal sealed class DirectLanes
 
     public RefCache Paths { get; }
 
-    /// <summary>What may go this way; null: nothing.</summary>
+    /// <summary>The message types that may be sent directly, or null if there are none.</summary>
     public ManifestTable? Messages => _messages ??= MessageSerializer.MessagesOf(_system);
 
-    /// <summary>Messages that have come this way.</summary>
+    /// <summary>The number of messages that were received directly.</summary>
     public long Delivered => Interlocked.Read(ref _delivered);
 
     public static DirectLanes Find(ActorSystem system) => All.GetValue(system, s => new DirectLanes(s));
 
     public static string PlaceOf(Address address) => $"{address.Host}:{address.Port}";
 
-    /// <summary>The way to a place, `host:port`; null: there is no connection now.</summary>
+    /// <summary>Returns the lane to a <c>host:port</c> address, or null if there is no connection.</summary>
     public Lane? To(string place) => _lanes.GetValueOrDefault(place);
 
-    /// <summary>Adds a connection to the lane of that place, until it is closed.</summary>
+    /// <summary>Adds a connection to the lane for an address, and removes it when it closes.</summary>
     public async Task KeepAsync(string place, TlsLink link)
     {
         Lane lane;
@@ -58,7 +58,7 @@ internal sealed class DirectLanes
         }
     }
 
-    /// <summary>Takes a frame that has come from that place.</summary>
+    /// <summary>Handles a frame received from an address.</summary>
     public void Hear(string place, TlsLink link, byte[] frame)
     {
         if (To(place) is { } lane)
@@ -67,7 +67,7 @@ internal sealed class DirectLanes
             Deliver(frame);
     }
 
-    /// <summary>What can't be read is lost, like any message may be.</summary>
+    /// <summary>Delivers a frame to its recipient. A frame that can't be decoded is logged and dropped.</summary>
     public void Deliver(byte[] frame)
     {
         try

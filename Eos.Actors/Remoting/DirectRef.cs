@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace Eos.Remoting;
 
-/// <summary>An actor of another system. What it is told passes the <see cref="Lane"/> to that system.</summary>
+/// <summary>A reference to a remote actor that sends messages through the <see cref="Lane"/> to its system.</summary>
 internal sealed class DirectRef : RemoteActorRef
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -25,7 +25,7 @@ internal sealed class DirectRef : RemoteActorRef
         _place = DirectLanes.PlaceOf(path.Address);
     }
 
-    /// <summary>The news of an actor's end must not overtake its last words.</summary>
+    /// <summary>Sends through the lane, so that a termination notice can't overtake earlier messages.</summary>
     public override void SendSystemMessage(ISystemMessage message) =>
         Send(_lanes.To(_place), new Outgoing(this, message, null, null));
 
@@ -37,7 +37,7 @@ internal sealed class DirectRef : RemoteActorRef
             base.TellInternal(outgoing.Message, outgoing.Sender);
     }
 
-    /// <summary>Ends when the other system's engine has delivered all that this one's engine has for it.</summary>
+    /// <summary>Completes when Akka.Remote has delivered all earlier messages to the remote system.</summary>
     public Task ProbeAsync() =>
         new RemoteActorRef(
             _remote,
@@ -50,7 +50,7 @@ internal sealed class DirectRef : RemoteActorRef
 
     protected override void TellInternal(object message, IActorRef sender)
     {
-        // An echo is never held: two systems that probe at once would wait for each other.
+        // Never hold a probe reply: two systems that probe at the same time would wait for each other.
         if (message is null or ActorIdentity { MessageId: Lane.ProbeId } || _lanes.Messages is not { } table)
         {
             base.TellInternal(message, sender);

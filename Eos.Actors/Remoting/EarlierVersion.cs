@@ -7,8 +7,8 @@ using Akka.Configuration;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Eos up to 0.1 ran on an actor engine of its own, whose connections begin with "AKEM" and speak nothing else. The
-/// release after it has no <see cref="MessageLevels"/>. Neither can work with this one; here they are recognized.
+/// Detects releases that are incompatible with this one. Eos up to 0.1 used its own actor engine, whose connections
+/// start with "AKEM". The following release has no <see cref="MessageLevels"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EarlierVersion
@@ -23,20 +23,20 @@ public static class EarlierVersion
         + "stop all nodes, then start them with one version";
 
     /// <summary>
-    /// A frame of one byte that no version sends for another reason: an earlier one answers with a refusal, this one
-    /// with its name, inside TLS only.
+    /// The version probe: a one-byte frame that no version sends for any other purpose. An earlier version replies with
+    /// a rejection. This version replies with its name, but only over TLS.
     /// </summary>
     internal static readonly byte[] Question = [1, 0, 0, 0, 0];
 
-    /// <summary>A place without a machine costs this much at the start of a node.</summary>
+    /// <summary>The connect timeout, which is how long an unreachable host delays the start of a node.</summary>
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The places, `host:port`, at which nodes of an earlier version run. Who does not answer is none.
+    /// Returns the <c>host:port</c> addresses that run an earlier version, omitting those that do not respond.
     /// </summary>
-    /// <param name="config">Has the key or the certificate file, if there is one.</param>
+    /// <param name="config">The configuration that contains the key or names the certificate file, if any.</param>
     public static async Task<string[]> FindAsync(Config config, IEnumerable<string> places)
     {
         var credentials = Credentials.From(config);
@@ -53,7 +53,7 @@ public static class EarlierVersion
     {
         try
         {
-            // nodes with a certificate file had TLS in all versions; others had none up to 0.1
+            // Nodes with a certificate file used TLS in all versions. Other nodes did not use it up to 0.1.
             if (!credentials.AreOfFile && await AskAsync(place, null).ConfigureAwait(false))
                 return true;
             return credentials.Exist && await AskAsync(place, credentials).ConfigureAwait(false);
@@ -64,7 +64,7 @@ public static class EarlierVersion
         }
     }
 
-    /// <param name="credentials">Null: without TLS.</param>
+    /// <param name="credentials">The TLS credentials, or null to probe without TLS.</param>
     private static async Task<bool> AskAsync(string place, Credentials? credentials)
     {
         var colon = place.LastIndexOf(':');
@@ -83,7 +83,7 @@ public static class EarlierVersion
         return await AnswersAsync(secure, limit.Token).ConfigureAwait(false) || !MessageLevels.AreAgreed(secure);
     }
 
-    /// <summary>Later versions close the connection with the question unread, which resets it.</summary>
+    /// <summary>Probes without TLS. Later versions leave the probe unread, which resets the connection.</summary>
     private static async Task<bool> AnswersInTheClearAsync(Stream connection, CancellationToken cancel)
     {
         try
@@ -96,10 +96,10 @@ public static class EarlierVersion
         }
     }
 
-    /// <summary>Whether that is the question, inside of TLS.</summary>
+    /// <summary>Checks whether a frame received over TLS is the version probe.</summary>
     internal static bool IsQuestion(ReadOnlySpan<byte> frame) => frame is [0];
 
-    /// <summary>How a client or node of an earlier version begins, or one that asks whether this is one.</summary>
+    /// <summary>Peeks at the first bytes of a connection to detect an earlier version or a version probe.</summary>
     internal static async Task<Beginning> LookAsync(Socket socket, CancellationToken cancel)
     {
         var head = new byte[HeadSize];
@@ -111,7 +111,7 @@ public static class EarlierVersion
             : Beginning.Other;
     }
 
-    /// <summary>Tells a system of an earlier version, in its own words, why it is refused; it logs the text.</summary>
+    /// <summary>Sends an earlier version the reason for its rejection in its own protocol, for its log.</summary>
     internal static async Task ExplainAsync(Socket socket, CancellationToken cancel)
     {
         using var body = new MemoryStream();
@@ -127,7 +127,7 @@ public static class EarlierVersion
         socket.Shutdown(SocketShutdown.Send);
     }
 
-    /// <summary>Whether a node of an earlier version answers on this connection.</summary>
+    /// <summary>Sends the version probe, and checks whether an earlier version responds.</summary>
     private static async Task<bool> AnswersAsync(Stream connection, CancellationToken cancel)
     {
         await connection.WriteAsync(Question, cancel).ConfigureAwait(false);
@@ -138,10 +138,10 @@ public static class EarlierVersion
         return count == head.Length && head[4] == Refuse;
     }
 
-    /// <summary>What a connection begins with.</summary>
+    /// <summary>The classification of a connection's first bytes.</summary>
     internal enum Beginning
     {
-        /// <summary>TLS, as it should; or anything else, which TLS refuses.</summary>
+        /// <summary>TLS, as expected, or anything else that the TLS handshake will reject.</summary>
         Other,
         Question,
         EarlierVersion,

@@ -7,8 +7,8 @@ using Akka.Configuration;
 namespace Eos.Remoting;
 
 /// <summary>
-/// What differs when Eos runs in the actor system of an application: the names of its actors and shard types get a
-/// prefix, and it stops in a shutdown phase of its own.
+/// Supports running Eos in an application's actor system, where the names of its actors and shard types get a prefix
+/// and it stops in its own shutdown phase.
 /// </summary>
 internal static class Embedding
 {
@@ -17,10 +17,10 @@ internal static class Embedding
 
     private const string Prefix = "eos-";
 
-    /// <summary>Clients of released versions address this actor.</summary>
+    /// <summary>The gateway's name, which gets no prefix because released clients address it.</summary>
     private const string Gateway = "gateway";
 
-    /// <summary>A released node in the same cluster must agree on the singleton and on the shard types.</summary>
+    /// <summary>A singleton or shard type name that released nodes in the same cluster must agree on.</summary>
     private const string Singleton = "master";
 
     /// <inheritdoc cref="Singleton"/>
@@ -28,22 +28,22 @@ internal static class Embedding
 
     private static readonly ConditionalWeakTable<ActorSystem, string[]> Unprefixed = [];
 
-    /// <summary>Call it before Eos starts.</summary>
+    /// <summary>Marks an actor system as embedding Eos. Must be called before Eos starts.</summary>
     /// <param name="hasPeers">Whether other members of the cluster run the same instance.</param>
     public static void Begin(ActorSystem system, bool hasPeers) =>
         Unprefixed.AddOrUpdate(system, hasPeers ? [Gateway, Singleton, .. ShardTypes] : [Gateway]);
 
     public static bool IsEmbedded(this ActorSystem system) => Unprefixed.TryGetValue(system, out _);
 
-    /// <summary>Whether an embedded node shares its journal with other members.</summary>
+    /// <summary>Checks whether an embedded node shares its journal with other members.</summary>
     public static bool HasEmbeddedPeers(this ActorSystem system) =>
         Unprefixed.TryGetValue(system, out var kept) && kept.Contains(Singleton);
 
-    /// <summary>The name that one of Eos's top-level actors or shard types has in this system.</summary>
+    /// <summary>Returns the name that a top-level actor or shard type of Eos has in this system.</summary>
     public static string NameOf(this ActorSystem system, string name) =>
         Unprefixed.TryGetValue(system, out var kept) && !kept.Contains(name) ? Prefix + name : name;
 
-    /// <summary>Whether a member runs a gateway. An application names the role of those that do, or all do.</summary>
+    /// <summary>Checks whether a member has the gateway role. If no role is set, all members qualify.</summary>
     public static bool MayHaveGateway(this ActorSystem system, Member member)
     {
         var role = system.IsEmbedded() ? system.Settings.Config.GetString("eos.namespace.role") : "mgm";
@@ -53,7 +53,7 @@ internal static class Embedding
     public static IActorRef StartActor(this ActorSystem system, Props props, string name) =>
         system.ActorOf(props, system.NameOf(name));
 
-    /// <summary>Akka would silently give Eos the application's shard region of the same name.</summary>
+    /// <summary>Checks for name conflicts, since Akka would silently reuse the application's shard region.</summary>
     /// <exception cref="ConfigurationException">The application uses a name that Eos needs.</exception>
     public static void CheckNames(ActorSystem system)
     {

@@ -4,16 +4,16 @@ using Eos.Kernel;
 
 namespace Eos.Remoting;
 
-/// <summary>Reads and writes the key file, which is configuration of the engine.</summary>
+/// <summary>Reads and writes the key file, which holds Akka settings in HOCON.</summary>
 internal static class KeyFile
 {
     public const string ClientKey = "akka.remote.embedded.client-key";
     public const string NextKey = "akka.remote.embedded.next-key";
 
-    /// <summary>The setting that says which file a system's keys come from, so that it follows its changes.</summary>
+    /// <summary>The setting that names the key file, so that a running system can reload its keys.</summary>
     public const string PathKey = "akka.remote.embedded.key-file";
 
-    /// <exception cref="ConfigurationException">It is damaged, or holds no client key.</exception>
+    /// <exception cref="ConfigurationException">The file is damaged or has no client key.</exception>
     public static Config Read(string path)
     {
         var keys = Parse(path, File.ReadAllText(path));
@@ -22,8 +22,8 @@ internal static class KeyFile
             : throw new ConfigurationException($"{path} has no {ClientKey}");
     }
 
-    /// <summary>Creates it with a new key, for its owner only.</summary>
-    /// <param name="more">Further lines.</param>
+    /// <summary>Creates a key file with a new key, accessible only to its owner.</summary>
+    /// <param name="more">Additional lines to write.</param>
     public static void Create(string path, string more)
     {
         var text = $"""
@@ -34,7 +34,7 @@ internal static class KeyFile
         Write(path, text, overwrite: false);
     }
 
-    /// <summary>Gives it these keys, on stable storage. Its other lines stay, and so does a link to it.</summary>
+    /// <summary>Durably replaces the keys in a key file, preserving other lines and any symbolic link.</summary>
     public static void Replace(string path, string current, string? next)
     {
         var lines = File.ReadAllLines(path).Where(line => !Sets(line, ClientKey) && !Sets(line, NextKey)).ToList();
@@ -46,7 +46,7 @@ internal static class KeyFile
         static bool Sets(string line, string key) => line.TrimStart().StartsWith(key, StringComparison.Ordinal);
     }
 
-    /// <summary>When its bytes were written, also behind a link.</summary>
+    /// <summary>Returns the file's last write time, following symbolic links.</summary>
     public static DateTime WrittenAt(string path) => File.GetLastWriteTimeUtc(TargetOf(path));
 
     public static string Line(string key, string value) =>
@@ -55,7 +55,7 @@ internal static class KeyFile
     private static string TargetOf(string path) =>
         File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
 
-    /// <summary>The parser has no one kind of error for text that it can't read.</summary>
+    /// <summary>Parses a key file. Catches all exceptions, since the parser throws several types.</summary>
     private static Config Parse(string path, string text)
     {
         try
@@ -68,7 +68,7 @@ internal static class KeyFile
         }
     }
 
-    /// <summary>For its owner only, and on stable storage.</summary>
+    /// <summary>Writes a file atomically and durably, accessible only to its owner.</summary>
     public static void Write(string path, string text, bool overwrite)
     {
         var part = $"{path}.{Environment.ProcessId}.part";

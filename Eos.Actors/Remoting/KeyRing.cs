@@ -4,7 +4,7 @@ using Akka.Configuration;
 
 namespace Eos.Remoting;
 
-/// <summary>The cluster keys of a node or client. They follow its key file while it runs. Thread-safe.</summary>
+/// <summary>The cluster keys of a node or client, reloaded whenever the key file changes. Thread-safe.</summary>
 internal sealed class KeyRing
 {
     private static readonly ConditionalWeakTable<ActorSystem, KeyRing?> All = [];
@@ -20,7 +20,7 @@ internal sealed class KeyRing
         _keys = KeysIn(config, null);
     }
 
-    /// <summary>The keys of now. While the file can't be read, the earlier ones count.</summary>
+    /// <summary>The current keys. While the file can't be read, the previous keys stay in use.</summary>
     public ClusterKeys Keys
     {
         get
@@ -34,23 +34,23 @@ internal sealed class KeyRing
         }
     }
 
-    /// <summary>Null: the configuration has no key.</summary>
+    /// <summary>Returns the key ring of a configuration, or null if it has no key.</summary>
     public static KeyRing? From(Config config) =>
         config.GetString(KeyFile.ClientKey, "").Length > 0 ? new KeyRing(config) : null;
 
-    /// <summary>The one ring of an actor system; null: it has no key.</summary>
+    /// <summary>Returns the shared key ring of an actor system, or null if it has no key.</summary>
     public static KeyRing? Find(ActorSystem system) => All.GetValue(system, s => From(s.Settings.Config));
 
-    /// <summary>Writes the secrets into the key file, then uses them.</summary>
-    /// <exception cref="IOException">They are not stored, and the earlier ones count.</exception>
-    /// <exception cref="UnauthorizedAccessException">The same.</exception>
+    /// <summary>Writes the secrets to the key file and starts using them.</summary>
+    /// <exception cref="IOException">The write failed, and the previous keys stay in use.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file is not writable.</exception>
     public void Store(string current, string? next)
     {
         if (_file.Length == 0)
             throw new IOException($"its settings have {KeyFile.ClientKey}, which belongs into the keytab");
         KeyFile.Replace(_file, current, next);
         lock (_gate)
-            _writtenAt = default; // two writes may have one time
+            _writtenAt = default; // Force a reload, since two writes may have the same timestamp.
     }
 
     private void Reload()
@@ -65,11 +65,11 @@ internal sealed class KeyRing
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
         {
-            // somebody is copying it: the next call tries again
+            // The file may be in the middle of being copied. The next call retries.
         }
     }
 
-    /// <param name="known">Keys that need not be derived again.</param>
+    /// <param name="known">Keys to reuse instead of deriving them again.</param>
     private static ClusterKeys KeysIn(Config config, ClusterKeys? known)
     {
         var next = config.GetString(KeyFile.NextKey, "");

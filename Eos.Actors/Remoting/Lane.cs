@@ -1,35 +1,35 @@
 namespace Eos.Remoting;
 
 /// <summary>
-/// The way to one other system. A frame goes directly into a connection only when nothing that its sender has told the
-/// same receiver is still in the engine.
+/// The connections to one remote system. A frame is written directly to a connection only when no earlier message from
+/// the same sender to the same recipient is still in Akka.Remote.
 /// </summary>
 /// <remarks>
-/// A probe through the engine shows that: its echo comes after all earlier messages are delivered. Messages are held
-/// meanwhile. The engine answers no probe of a quarantined system, so that one never sends directly.
+/// A probe sent through Akka.Remote proves this, since its reply arrives after all earlier messages are delivered.
+/// Messages are held until then. A quarantined system gets no reply, so it never sends directly.
 /// </remarks>
 internal sealed class Lane
 {
-    /// <summary>The id of probes and echoes.</summary>
+    /// <summary>The message id of probes and their replies.</summary>
     public const string ProbeId = "lane";
 
-    /// <summary>With so many, all pairs count as being in the engine.</summary>
+    /// <summary>The max number of tracked pairs. At this limit, all pairs are assumed to be in Akka.Remote.</summary>
     private const int MaxPairs = 4096;
 
     /// <summary>
-    /// Probes in a row without an echo that end the connections; of a new lane, the first one does. An engine that is
-    /// called while it gives up the former connection may keep the new one open and never read it.
+    /// The number of consecutive unanswered probes that closes the connections; for a new lane, one is enough. Akka may
+    /// accept a new connection while it drops the old one, and then never read from it.
     /// </summary>
     private const int MaxUnanswered = 2;
 
-    /// <summary>Heartbeats are held too, so this is far below the pause that they may make.</summary>
+    /// <summary>The max time to hold messages. Heartbeats are held too, so it is far below their timeout.</summary>
     private static readonly TimeSpan LongestHold = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _sending = new();
     private readonly Lock _hearing = new();
     private readonly List<TlsLink> _links = [];
 
-    /// <summary>Pairs that have used the engine since the last probe began.</summary>
+    /// <summary>The sender-recipient pairs that have used Akka.Remote since the last probe began.</summary>
     private readonly HashSet<int> _inEngine = [];
     private List<Outgoing>? _held;
     private TlsLink? _probed;
@@ -38,10 +38,10 @@ internal sealed class Lane
     private long _newestHeard;
     private volatile int _level;
 
-    /// <summary>The level of messages that all its connections know.</summary>
+    /// <summary>The highest message level that all of the lane's connections support.</summary>
     public int Level => _level;
 
-    /// <summary>The connection that the engine writes to: the one that it has dialled, else the first.</summary>
+    /// <summary>The connection that Akka.Remote writes to: the outgoing one, or else the first open one.</summary>
     private TlsLink? EnginesLink =>
         _links.Find(link => link is { IsOpen: true, IsDialled: true }) ?? _links.Find(link => link.IsOpen);
 
@@ -54,7 +54,7 @@ internal sealed class Lane
         }
     }
 
-    /// <returns>Whether connections are left.</returns>
+    /// <returns>Whether any connections remain.</returns>
     public bool Remove(TlsLink link)
     {
         lock (_sending)
@@ -87,7 +87,7 @@ internal sealed class Lane
         }
     }
 
-    /// <summary>For a message that the engine got while this lane was made.</summary>
+    /// <summary>Records that a pair has used Akka.Remote, for example while this lane was being created.</summary>
     public void NoteInEngine(int pair)
     {
         lock (_sending)
@@ -97,8 +97,8 @@ internal sealed class Lane
         }
     }
 
-    /// <summary>Delivers a frame, unless the other side has gone on by a newer connection.</summary>
-    /// <exception cref="InvalidDataException">It has: this connection must end.</exception>
+    /// <summary>Delivers a frame, unless the peer has switched to a newer connection.</summary>
+    /// <exception cref="InvalidDataException">The peer has switched, so this connection must close.</exception>
     public void Hear(TlsLink link, byte[] frame, DirectLanes lanes)
     {
         lock (_hearing)

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Eos.Remoting;
 
-/// <summary>What the connections of one actor system do: the meter `Eos.Remoting`, until it is disposed.</summary>
+/// <summary>Publishes an actor system's connection metrics on the meter <c>Eos.Remoting</c> until disposed.</summary>
 internal sealed class LinkMetrics : IDisposable
 {
     private readonly Meter _meter = new("Eos.Remoting");
@@ -15,7 +15,7 @@ internal sealed class LinkMetrics : IDisposable
     private long _connections;
     private long _queued;
 
-    /// <param name="system">Address of the system, on each measurement.</param>
+    /// <param name="system">The system's address, which tags each measurement.</param>
     public LinkMetrics(string system)
     {
         var tag = KeyValuePair.Create("system", (object?)system);
@@ -52,7 +52,7 @@ internal sealed class LinkMetrics : IDisposable
 
     public void Opened() => Interlocked.Increment(ref _connections);
 
-    /// <param name="queued">Messages that were still waiting.</param>
+    /// <param name="queued">The number of messages that were still queued.</param>
     public void Closed(long queued)
     {
         Interlocked.Decrement(ref _connections);

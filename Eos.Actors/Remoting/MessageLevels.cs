@@ -5,22 +5,22 @@ using Eos.Kernel;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Two nodes agree on a level of messages in the handshake of TLS (ALPN). Nodes without one in common do not connect.
-/// Clients name none: what they may say only grows.
+/// Negotiates the message level between two nodes during the TLS handshake (ALPN). Nodes with no common level do not
+/// connect. Clients offer no level, because the client protocol is only ever extended.
 /// </summary>
 internal static class MessageLevels
 {
-    /// <summary>From this level on, messages of administration travel by Hyperion.</summary>
+    /// <summary>The first level at which administration messages are serialized with Hyperion.</summary>
     public const int Hyperion = 2;
 
     private const string Prefix = "eos/";
 
-    /// <summary>Why a node is refused that names no level, or none of this build.</summary>
+    /// <summary>The reason for rejecting a node that offers no level that this build supports.</summary>
     public static string Mismatch =>
         $"it runs a version of Eos without messages of level {Levels.OfThisBuild.Messages}: stop all nodes, then "
         + "start them with one version";
 
-    /// <summary>The levels of this build, the highest first.</summary>
+    /// <summary>Returns the levels that this build supports, highest first.</summary>
     public static List<SslApplicationProtocol> Offer()
     {
         var (lowest, highest) = Levels.OfThisBuild.Messages;
@@ -35,7 +35,7 @@ internal static class MessageLevels
 
     public static bool AreAgreed(SslStream stream) => !stream.NegotiatedApplicationProtocol.Protocol.IsEmpty;
 
-    /// <summary>The level that both sides have agreed on; 0: one of them is a client.</summary>
+    /// <summary>Returns the negotiated level, or 0 if one side is a client.</summary>
     public static int Of(SslStream stream) =>
         AreAgreed(stream)
             ? int.Parse(

@@ -7,20 +7,20 @@ using Eos.Wire;
 
 namespace Eos.Remoting;
 
-/// <summary>Writes and reads the messages of a table, and nothing else.</summary>
+/// <summary>Serializes the message types in a manifest table, and rejects all others.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class MessageSerializer : SerializerWithStringManifest
 {
-    /// <summary>Stands before every message and event; never changes.</summary>
+    /// <summary>The serializer id, which accompanies every message and event. Must never change.</summary>
     public const int Id = 1953;
 
-    /// <summary>The engine finds the serializer by its name, as any other.</summary>
+    /// <summary>The type name by which Akka loads the serializer.</summary>
     private const string Name = "Eos.EosSerializer";
 
     private static readonly ConditionalWeakTable<ActorSystem, ManifestTable> Tables = [];
     private readonly ManifestTable _messages;
 
-    /// <summary>Made by the engine with its system, before anything is sent.</summary>
+    /// <summary>Called by Akka when the actor system starts, before any message is sent.</summary>
     protected MessageSerializer(ExtendedActorSystem system, ManifestTable messages)
         : base(system)
     {
@@ -30,15 +30,15 @@ public abstract class MessageSerializer : SerializerWithStringManifest
 
     public override int Identifier => Id;
 
-    /// <summary>What an actor system can write and read; null: nothing of Eos.</summary>
+    /// <summary>Returns the Eos message types that an actor system can serialize, or null if there are none.</summary>
     internal static ManifestTable? MessagesOf(ActorSystem system) =>
         Tables.TryGetValue(system, out var table) ? table : null;
 
-    /// <summary>Binds messages to the serializer of Eos: part of an actor system's configuration.</summary>
+    /// <summary>Returns the actor system configuration that binds messages to the Eos serializer.</summary>
     public static Config Bind(IEnumerable<Manifest> messages) =>
         ConfigurationFactory.ParseString(WriteBindings(messages.Select(m => m.Type)));
 
-    /// <summary>HOCON that binds types to a serializer of this assembly.</summary>
+    /// <summary>Returns HOCON that binds types to a serializer in this assembly.</summary>
     private protected static string WriteBindings(
         IEnumerable<Type> types,
         string key = "eos",

@@ -10,8 +10,8 @@ using Google.Protobuf;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Asks a node what it calls itself. A system takes messages only under the one name that it has; people use any that
-/// leads to its machine.
+/// Asks a node for its canonical address. An actor system accepts messages only under that address, but users may enter
+/// any name of its machine.
 /// </summary>
 internal sealed class NodeProbe(Config config)
 {
@@ -22,11 +22,11 @@ internal sealed class NodeProbe(Config config)
 
     private readonly Credentials _credentials = Credentials.From(config);
 
-    /// <summary>What a node answers to <see cref="EarlierVersion.Question"/> inside TLS.</summary>
+    /// <summary>Returns a node's response to <see cref="EarlierVersion.Question"/> over TLS.</summary>
     public static ByteString Answer(Address self) =>
         ByteString.CopyFrom([NameTag, .. Encoding.UTF8.GetBytes($"{self.Host}:{self.Port}")]);
 
-    /// <param name="place">`host:port` of its remoting.</param>
+    /// <param name="place">The <c>host:port</c> of the node's remoting endpoint.</param>
     public async Task<NodeFinding> AskAsync(string place, CancellationToken cancel)
     {
         var colon = place.LastIndexOf(':');
@@ -75,8 +75,8 @@ internal sealed class NodeProbe(Config config)
         );
 
     /// <summary>
-    /// A node that refuses a certificate says so after the caller's part of the handshake. One that merely closes the
-    /// connection is ending, or has too much to do.
+    /// Checks for a TLS alert, which a node that rejects a certificate sends after the caller's part of the handshake.
+    /// A node that only closes the connection is stopping or overloaded.
     /// </summary>
     private static bool IsAlert(IOException e) => e.InnerException is not (null or SocketException);
 
@@ -94,8 +94,8 @@ internal sealed class NodeProbe(Config config)
     }
 }
 
-/// <summary>What was found at a place.</summary>
-/// <param name="Name">What the node there calls itself, as `host:port`; null: none answers.</param>
-/// <param name="Problem">Why it can't be used, or not yet.</param>
-/// <param name="IsRefused">It does not want this caller.</param>
+/// <summary>The result of probing an address.</summary>
+/// <param name="Name">The node's canonical <c>host:port</c>, or null if no node responded.</param>
+/// <param name="Problem">The reason why the node can't be used, or not yet.</param>
+/// <param name="IsRefused">Whether the node rejected this caller.</param>
 internal sealed record NodeFinding(string Place, string? Name, string Problem, bool IsRefused = false);

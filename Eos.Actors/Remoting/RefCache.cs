@@ -6,8 +6,8 @@ using Akka.Actor;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Actors and the bytes of their paths, as messages between systems name them: the last ones that were met, in both
-/// directions. Bounded and lock-free: two that fall into one slot push each other out, and a race costs a look-up more.
+/// Caches recent conversions between actors and their serialized paths, in both directions. The cache is bounded and
+/// lock-free: entries in the same slot evict each other, and a race only costs an extra lookup.
 /// </summary>
 internal sealed class RefCache(ExtendedActorSystem system)
 {
@@ -15,10 +15,10 @@ internal sealed class RefCache(ExtendedActorSystem system)
     private readonly Known?[] _sent = new Known?[Slots];
     private readonly Known?[] _received = new Known?[Slots];
 
-    /// <param name="Who">The path of a sender here, or the actor that the path means.</param>
+    /// <param name="Who">The path of a local sender, or the actor that a received path resolves to.</param>
     private sealed record Known(object Who, byte[] Path);
 
-    /// <summary>The path of an actor of this system, with the address by which others reach it.</summary>
+    /// <summary>Returns the serialized path of a local actor, including the system's remote address.</summary>
     public byte[] Encode(ActorPath path, Address local)
     {
         ref var slot = ref _sent[RuntimeHelpers.GetHashCode(path) % Slots];
@@ -35,7 +35,7 @@ internal sealed class RefCache(ExtendedActorSystem system)
         if (Volatile.Read(ref slot) is { } known && path.SequenceEqual(known.Path))
             return (IActorRef)known.Who;
         var actor = system.Provider.ResolveActorRef(Encoding.UTF8.GetString(path));
-        // a path with a number means one life of an actor; without one, whoever has the name by then
+        // Cache only paths with a UID: without one, a path may later resolve to a different actor.
         if (path.Contains((byte)'#'))
             Volatile.Write(ref slot, new Known(actor, path.ToArray()));
         return actor;

@@ -7,7 +7,7 @@ using Akka.Remote;
 
 namespace Eos.Remoting;
 
-/// <summary>Akka.NET's provider of nodes, with <see cref="DirectRef"/> for actors of other systems.</summary>
+/// <summary>The actor ref provider for nodes, which uses <see cref="DirectRef"/> for remote actors.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeRefProvider(string systemName, Settings settings, EventStream eventStream)
     : ClusterActorRefProvider(systemName, settings, eventStream)
@@ -24,7 +24,7 @@ public sealed class NodeRefProvider(string systemName, Settings settings, EventS
         new DirectRef(Transport, localAddress, actorPath, _lanes);
 }
 
-/// <summary>The same for clients, which are no members of the cluster.</summary>
+/// <summary>The actor ref provider for clients, which are not cluster members.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientRefProvider(string systemName, Settings settings, EventStream eventStream)
     : RemoteActorRefProvider(systemName, settings, eventStream)

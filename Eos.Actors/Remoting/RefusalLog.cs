@@ -4,19 +4,17 @@ using Eos.Kernel;
 
 namespace Eos.Remoting;
 
-/// <summary>
-/// Logs refused connections. Systems try again each second, so the same line comes once in a while only.
-/// </summary>
+/// <summary>Logs rejected connections. Peers retry every second, so identical lines are rate-limited.</summary>
 internal sealed class RefusalLog(ILoggingAdapter log, IClock clock)
 {
-    /// <summary>More callers than this are forgotten, and logged again.</summary>
+    /// <summary>The max number of remembered lines. At this limit, all are cleared and may be logged again.</summary>
     private const int MaxRemembered = 1000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, Instant> _told = new();
 
-    /// <param name="other">The other side, and who has called whom.</param>
+    /// <param name="other">A description of the peer, including the direction of the connection.</param>
     public void Tell(string other, string reason)
     {
         var line = $"no connection with {other}: {reason}";

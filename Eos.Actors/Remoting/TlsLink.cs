@@ -13,20 +13,20 @@ using Google.Protobuf;
 namespace Eos.Remoting;
 
 /// <summary>
-/// One connection between two actor systems: frames of a length (4 bytes, little endian) and a message, inside TLS.
-/// What waits at the same time is written together.
+/// A TLS connection between two actor systems. Each frame is a length (4 bytes, little endian) followed by a message.
+/// Queued messages are written together.
 /// </summary>
 internal sealed class TlsLink : AssociationHandle
 {
     private const int LengthSize = 4;
 
-    /// <summary>Bytes that are written together; a larger message goes by itself.</summary>
+    /// <summary>The max size of a combined write, in bytes. A larger message is written by itself.</summary>
     private const int BatchSize = 64 << 10;
 
-    /// <summary>Bytes that may wait for a slow receiver, in frames of the largest size.</summary>
+    /// <summary>The limit of the send queue for a slow receiver, as a multiple of the max frame size.</summary>
     private const long MaxWaitingFrames = 4;
 
-    /// <summary>Wait for the other side to close after this one has.</summary>
+    /// <summary>How long to wait for the peer to close after this side has closed.</summary>
     private static readonly TimeSpan CloseWait = TimeSpan.FromSeconds(2);
 
     private static long _made;
@@ -46,10 +46,10 @@ internal sealed class TlsLink : AssociationHandle
     private volatile bool _isEnding;
 
     /// <param name="readerLimit">
-    /// How long the engine may take to read. It forgets a connection whose user has ended while it was opened: the
-    /// other side would write into it for ever.
+    /// How long to wait for Akka to start reading. Akka abandons a connection whose endpoint stopped during the
+    /// handshake, and the peer would otherwise write to it forever.
     /// </param>
-    /// <param name="direct">Gets the frames that are none of the engine's.</param>
+    /// <param name="direct">Receives the frames that bypass Akka.Remote.</param>
     public TlsLink(
         Address local,
         Address remote,
@@ -75,31 +75,31 @@ internal sealed class TlsLink : AssociationHandle
         _ = RunAsync();
     }
 
-    /// <summary>Of messages; 0 with a client.</summary>
+    /// <summary>The negotiated message level, or 0 for a client connection.</summary>
     public int Level { get; }
 
     public bool IsBetweenNodes => Level > 0;
 
-    /// <summary>Later connections have higher ones.</summary>
+    /// <summary>A sequence number, which is higher for newer connections.</summary>
     public long Number { get; } = Interlocked.Increment(ref _made);
 
-    /// <summary>This side has opened it.</summary>
+    /// <summary>Whether this side opened the connection.</summary>
     public bool IsDialled { get; }
 
-    /// <summary>False once the engine or the other side has ended it.</summary>
+    /// <summary>Whether neither Akka nor the peer has closed the connection.</summary>
     public bool IsOpen => !_isEnding;
 
-    /// <summary>By what the other side has proved itself.</summary>
+    /// <summary>The certificate with which the peer authenticated.</summary>
     public X509Certificate2? Shown { get; }
 
-    /// <summary>In bytes.</summary>
+    /// <summary>The max frame size, in bytes.</summary>
     public int LargestFrame => _largestFrame;
 
-    /// <summary>Ends when the connection is closed.</summary>
+    /// <summary>A task that completes when the connection is closed.</summary>
     public Task Closed => _closed.Task;
 
     /// <summary>
-    /// False when too much waits already, or the connection ends: the caller keeps the message and tries again.
+    /// Queues a message. Returns false if the queue is full or the connection is closing; the caller then retries.
     /// </summary>
     public override bool Write(ByteString payload)
     {
@@ -110,7 +110,7 @@ internal sealed class TlsLink : AssociationHandle
         return true;
     }
 
-    /// <summary>Writes what waits, then closes.</summary>
+    /// <summary>Writes the queued messages, then closes the connection.</summary>
     [Obsolete("Overrides a member that is obsolete for callers.")]
     public override void Disassociate()
     {
@@ -118,7 +118,7 @@ internal sealed class TlsLink : AssociationHandle
         _outbox.Writer.TryComplete();
     }
 
-    /// <summary>Ends it as a failure of the network does: both engines are told, and dial again.</summary>
+    /// <summary>Aborts the connection like a network failure, so that both sides are notified and reconnect.</summary>
     public void Break() => _socket.Dispose();
 
     private async Task RunAsync()
@@ -127,7 +127,7 @@ internal sealed class TlsLink : AssociationHandle
         try
         {
             await WriteAsync().ConfigureAwait(false);
-            // The other side reads to the end only if nothing that it sends meets a closed socket.
+            // Keep reading: if the peer's data hit a closed socket, the reset would discard what it has not read yet.
             _closing.CancelAfter(CloseWait);
             await reading.ConfigureAwait(false);
         }
@@ -147,7 +147,7 @@ internal sealed class TlsLink : AssociationHandle
         {
             while (await _outbox.Reader.WaitToReadAsync(_closing.Token).ConfigureAwait(false))
             {
-                // Off the sender's stack, and behind actors that have more to send: one write is cheaper than many.
+                // Leave the sender's stack and let other actors send first, since one write is cheaper than many.
                 await WorkQueue.Shared.Yield();
                 while (_outbox.Reader.TryRead(out var payload))
                     await WriteAsync(batch, payload).ConfigureAwait(false);
@@ -159,7 +159,7 @@ internal sealed class TlsLink : AssociationHandle
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            // The reader meets the same end, and tells.
+            // The read loop sees the same failure and reports it.
             _outbox.Writer.TryComplete();
         }
     }
@@ -228,7 +228,7 @@ internal sealed class TlsLink : AssociationHandle
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
-            // told below
+            // The finally block reports the disconnection.
         }
         finally
         {
@@ -239,8 +239,8 @@ internal sealed class TlsLink : AssociationHandle
         }
     }
 
-    /// <summary>Null: it has not arrived as a whole.</summary>
-    /// <exception cref="InvalidDataException">It has no length that a frame can have.</exception>
+    /// <summary>Consumes the next frame, or returns null if it has not fully arrived.</summary>
+    /// <exception cref="InvalidDataException">The frame length is invalid.</exception>
     private byte[]? TakeFrame(ref ReadOnlySequence<byte> bytes)
     {
         if (bytes.Length < LengthSize)

@@ -13,27 +13,27 @@ using Eos.Kernel;
 namespace Eos.Remoting;
 
 /// <summary>
-/// Carries Akka.NET's remoting over TLS with certificates on both sides (<see cref="Credentials"/>). It takes the place
-/// of Akka's own transport, which ends its actor system when the node that it dials is refused: there, one node with a
-/// wrong key ends all others.
+/// An Akka.Remote transport that uses mutual TLS (<see cref="Credentials"/>). It replaces Akka's own transport, which
+/// terminates its actor system when it rejects a node that it connects to, so that one node with a wrong key would stop
+/// all others.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TlsTransport : Transport
 {
-    /// <summary>With this begin the names of systems that do not listen.</summary>
+    /// <summary>The host name prefix of systems that do not listen.</summary>
     public const string ClientPrefix = "client-";
 
     private const string Scheme = "tcp";
 
     /// <summary>
-    /// The port in the address of a system that does not listen. Addresses must have one; nobody dials it.
+    /// The placeholder port in the address of a system that does not listen. It is never connected to.
     /// </summary>
     private const int NoPort = 1;
 
-    /// <summary>Accepted connections that may be unproven at the same time.</summary>
+    /// <summary>The max number of incoming connections that may be unauthenticated at the same time.</summary>
     private const int MaxUnauthenticated = 256;
 
-    /// <summary>A client with a retired key stays for one to two of these: `key retire` has to answer.</summary>
+    /// <summary>Clients with a retired key are kept for one to two intervals, so <c>key retire</c> can reply.</summary>
     private static readonly TimeSpan RetirementPause = TimeSpan.FromSeconds(5);
 
     private readonly TransportSettings _settings;
@@ -48,7 +48,7 @@ public sealed class TlsTransport : Transport
     private Socket? _listener;
     private int _unproven;
 
-    /// <summary>Called by the engine, which finds the class by `transport-class`.</summary>
+    /// <summary>Called by Akka, which finds this class through <c>transport-class</c>.</summary>
     /// <exception cref="ConfigurationException">A setting or the certificate file can't be used.</exception>
     public TlsTransport(ActorSystem system, Config config)
     {
@@ -86,7 +86,7 @@ public sealed class TlsTransport : Transport
         return (_local, associations);
     }
 
-    /// <exception cref="InvalidAssociationException">It can't be reached, or one side refuses the other.</exception>
+    /// <exception cref="InvalidAssociationException">Connecting or authentication failed.</exception>
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
         var place = $"{remoteAddress.Host}:{remoteAddress.Port}";
@@ -141,7 +141,7 @@ public sealed class TlsTransport : Transport
         }
     }
 
-    /// <summary>Closes all connections when what waits is written.</summary>
+    /// <summary>Closes all connections after their queued messages are written.</summary>
     public override async Task<bool> Shutdown()
     {
         _listener?.Dispose();
@@ -167,7 +167,7 @@ public sealed class TlsTransport : Transport
         {
             if (ip.Equals(IPAddress.IPv6Any))
                 socket.DualMode = true;
-            // Not ReuseAddress: .NET makes that SO_REUSEPORT too, and two systems would share the port.
+            // Do not set ReuseAddress: .NET then also sets SO_REUSEPORT, and two systems could share the port.
             socket.Bind(new IPEndPoint(ip, _settings.Port));
             socket.Listen(_settings.Backlog);
             return socket;
@@ -212,7 +212,7 @@ public sealed class TlsTransport : Transport
             }
             catch (SocketException e)
             {
-                // The caller has gone already, or there are too many open files: the next one may do.
+                // The caller has already disconnected, or there are too many open files. The next accept may succeed.
                 _log.Warning("a connection could not be accepted: {0}", e.Message);
                 using var pause = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
                 await pause.WaitForNextTickAsync().ConfigureAwait(false);
@@ -220,7 +220,7 @@ public sealed class TlsTransport : Transport
         }
     }
 
-    /// <summary>Whatever goes wrong ends this connection only.</summary>
+    /// <summary>Authenticates an incoming connection for Akka. Any error closes only this connection.</summary>
     private async Task WelcomeAsync(Socket socket, IAssociationEventListener engine)
     {
         var caller = "an unknown address";
@@ -304,7 +304,7 @@ public sealed class TlsTransport : Transport
         throw new RefusedException(MessageLevels.Mismatch) { Caller = caller };
     }
 
-    /// <summary>Connections between nodes stay: closed all at once, they would cost the nodes their sessions.</summary>
+    /// <summary>Disconnects clients with retired keys. Nodes stay connected, to keep their sessions.</summary>
     private async Task CloseRetiredAsync()
     {
         using var timer = new PeriodicTimer(RetirementPause);
@@ -312,13 +312,13 @@ public sealed class TlsTransport : Transport
         List<TlsLink> retired = [];
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
-            // the engine must hear of the end, or it answers a client that returns with the new key on this connection
+            // Akka must be notified of the close, or it would reply on the old connection when the client reconnects.
             retired.ForEach(link => link.Break());
             retired = [.. _links.Keys.Where(link => !link.IsBetweenNodes && _credentials.IsRetired(link.Shown))];
         }
     }
 
-    /// <param name="place">Whom it leads to, as `host:port`; empty: that is not known.</param>
+    /// <param name="place">The peer's <c>host:port</c>, or empty if it is unknown.</param>
     private TlsLink Keep(TlsLink link, string place)
     {
         if (place.Length > 0)

@@ -2,15 +2,14 @@ using Akka.Configuration;
 
 namespace Eos.Remoting;
 
-/// <summary>Settings of a transport: Akka.NET's own, `akka.remote.dot-netty.tcp`.</summary>
-/// <param name="Hostname">Where to listen, and the name by which others know this system; empty: every interface,
-///     and the machine's name.</param>
-/// <param name="PublicHostname">Another name by which others know it; empty: none.</param>
-/// <param name="Port">0: any free one.</param>
-/// <param name="PublicPort">Another port by which others know it; 0: none.</param>
-/// <param name="IsClient">It does not listen: nodes answer on the connections that it opens.</param>
-/// <param name="OpeningTimeout">How long connecting may take, and as long again TLS.</param>
-/// <param name="LargestFrame">Bytes of the largest message.</param>
+/// <summary>The transport settings, read from Akka.NET's <c>akka.remote.dot-netty.tcp</c>.</summary>
+/// <param name="Hostname">The host to bind and advertise; empty for all interfaces and the machine name.</param>
+/// <param name="PublicHostname">A different host to advertise, or empty.</param>
+/// <param name="Port">The port to listen on, or 0 for any free port.</param>
+/// <param name="PublicPort">A different port to advertise, or 0.</param>
+/// <param name="IsClient">Whether the system does not listen; nodes reply on the connections it opens.</param>
+/// <param name="OpeningTimeout">The timeout for connecting and, separately, for the TLS handshake.</param>
+/// <param name="LargestFrame">The max message size, in bytes.</param>
 internal sealed record TransportSettings(
     string Hostname,
     string PublicHostname,

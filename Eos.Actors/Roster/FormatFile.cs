@@ -5,15 +5,15 @@ using Eos.Kernel;
 namespace Eos.Roster;
 
 /// <summary>
-/// The file `format` in a data folder: the newest format that anything in the folder may have. A program that does not
-/// know it stops before it reads the rest.
+/// The <c>format</c> file of a data folder, which holds the newest format that any data in the folder may have. A build
+/// that does not support that format stops before it reads anything else.
 /// </summary>
 internal sealed class FormatFile(string folder)
 {
     private readonly string _path = Path.Combine(folder, "format");
 
-    /// <summary>0: the folder is new, or of a release without this file.</summary>
-    /// <exception cref="EosException">EBADMSG: the file holds no number.</exception>
+    /// <summary>Returns the format, or 0 if the folder is new or predates this file.</summary>
+    /// <exception cref="EosException">EBADMSG if the file does not contain a valid number.</exception>
     public int Read()
     {
         if (!File.Exists(_path))
@@ -23,13 +23,13 @@ internal sealed class FormatFile(string folder)
             : throw new EosException(Errno.BadMessage, $"{_path} holds no number: copy it from another node");
     }
 
-    /// <exception cref="EosException">ENOTSUP: this build does not know the folder's format.</exception>
+    /// <exception cref="EosException">ENOTSUP if this build does not support the folder's format.</exception>
     public void Check()
     {
         if (Read() is > 0 and var format && Levels.OfThisBuild.Check(format, $"the data folder {folder}") is { } no)
             throw new EosException(no.Why, no.Text);
     }
 
-    /// <exception cref="IOException">It has the earlier format or this one.</exception>
+    /// <exception cref="IOException">The write failed; the file holds either the old or the new format.</exception>
     public void Write(int format) => StableStorage.WriteFile(_path, Encoding.ASCII.GetBytes($"{format}\n"));
 }

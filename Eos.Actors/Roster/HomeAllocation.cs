@@ -9,7 +9,7 @@ using Allocations = System.Collections.Immutable.IImmutableDictionary<
 
 namespace Eos.Roster;
 
-/// <summary>Keeps shards on the nodes of the home site while it has any, and balances them among those.</summary>
+/// <summary>Keeps shards on the nodes of the home site while it has any, and balances them among those nodes.</summary>
 internal sealed class HomeAllocation(IShardAllocationStrategy balancer, NodeRoster roster)
     : IActorSystemDependentAllocationStrategy
 {

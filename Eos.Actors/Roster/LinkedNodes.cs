@@ -4,7 +4,7 @@ using Eos.Master;
 
 namespace Eos.Roster;
 
-/// <summary>The runs of nodes with uplinks that a gateway knows to live. They hold no sessions. Thread-safe.</summary>
+/// <summary>Tracks the live incarnations of nodes that use uplinks and so hold no session. Thread-safe.</summary>
 internal sealed class LinkedNodes
 {
     private readonly ConcurrentDictionary<Incarnation, Address> _runs = [];
@@ -16,17 +16,17 @@ internal sealed class LinkedNodes
 
     public void Remove(Incarnation run) => _runs.TryRemove(run, out _);
 
-    /// <summary>The gateway has listened long enough to have heard of all.</summary>
+    /// <summary>Marks the list as complete, once the gateway has run long enough for all nodes to report.</summary>
     public void Complete() => _isComplete = true;
 
-    /// <summary>Until the list is complete all of them count as running, so that no command gives one up.</summary>
+    /// <summary>Adds the linked nodes. Until all have reported, all count as running, so none is abandoned.</summary>
     public RosterState AddTo(RosterState roster)
     {
         var presumed = _isComplete ? [] : roster.NodeInfos.Where(info => info.HasUplink).Select(info => info.Node);
         return roster with { Living = roster.Living.Union(_runs.Keys.Concat(presumed)) };
     }
 
-    /// <summary>Whether a run of each node with an uplink was heard.</summary>
+    /// <summary>Checks whether every node with an uplink has reported.</summary>
     public bool HasAllOf(RosterState roster) =>
         !roster
             .NodeInfos.Where(info => info.HasUplink)

@@ -10,62 +10,62 @@ namespace Eos.Roster;
 /// <param name="Version">The version of the node's program, for display.</param>
 internal sealed record NodeInfo(Incarnation Node, string Name, string Version, Levels Levels)
 {
-    /// <summary>The name of the node in `eos node ls`: its data port. Empty: it has no filesystems.</summary>
+    /// <summary>The node's data endpoint and its name in <c>eos node ls</c>; empty without filesystems.</summary>
     public string DataPlace { get; init; } = "";
 
-    /// <summary>Where the node stands. Empty: it does not say.</summary>
+    /// <summary>The node's geotag, or empty if it has none.</summary>
     public string Geotag { get; init; } = "";
 
-    /// <summary>Where browsers find its console. Empty: it serves none.</summary>
+    /// <summary>The URL of the node's web console, or empty if it serves none.</summary>
     public string ConsoleUrl { get; init; } = "";
 
-    /// <summary>`host:port` of its `root://` endpoint, and after a comma the same by its alias.</summary>
+    /// <summary>The <c>host:port</c> of the <c>root://</c> endpoint and of its alias, comma-separated.</summary>
     public string RootAddresses { get; init; } = "";
 
-    /// <summary>The SHA-256 fingerprint of the instance's own certificate authority. Empty: it uses none.</summary>
+    /// <summary>The SHA-256 fingerprint of the instance's own certificate authority, or empty if unused.</summary>
     public string Authority { get; init; } = "";
 
-    /// <summary>When its TLS certificate expires, in seconds since 1970. 0: it has none.</summary>
+    /// <summary>The expiry time of the node's TLS certificate, in Unix seconds, or 0 if it has none.</summary>
     public uint CertificateExpires { get; init; }
 
-    /// <summary>The format that its data folder is marked with.</summary>
+    /// <summary>The format recorded in the node's data folder.</summary>
     public int Format { get; init; }
 
-    /// <summary>The cluster keys in its keytab.</summary>
+    /// <summary>The fingerprints of the cluster keys in the node's keytab.</summary>
     public KeyPins ClusterKeys { get; init; } = new("");
 
-    /// <summary>The number of the key that it signs with.</summary>
+    /// <summary>The id of the key that the node signs with.</summary>
     public uint Signs { get; init; }
 
-    /// <summary>The number of a second signing key that it accepts; 0: none.</summary>
+    /// <summary>The id of a second signing key that the node accepts, or 0 if there is none.</summary>
     public uint AlsoAccepts { get; init; }
 
-    /// <summary>Why it could not store a key or a format. Empty: it could.</summary>
+    /// <summary>The reason why the node could not store a key or a format, or empty if there was no error.</summary>
     public string Problem { get; init; } = "";
 
-    /// <summary>Others reach the instance, and this node's Redis port serves somebody without a password.</summary>
+    /// <summary>Whether the instance is remotely reachable and this node's Redis port needs no password.</summary>
     public bool IsRedisOpen { get; init; }
 
-    /// <summary>Other users of its machine may enter its data folder.</summary>
+    /// <summary>Whether other users of the machine can enter the node's data folder.</summary>
     public bool IsFolderOpen { get; init; }
 
-    /// <summary>It is no member of the cluster, and holds no session: the gateways know whether it runs.</summary>
+    /// <summary>Whether the node has an uplink instead of a cluster session. Gateways track its liveness.</summary>
     public bool HasUplink { get; init; }
 
-    /// <summary>What is wrong with its member of the metadata store. Empty: nothing, or it has none.</summary>
+    /// <summary>The problem of the node's Raft member, or empty if there is no problem or no member.</summary>
     public string MemberTrouble { get; init; } = "";
 
-    /// <summary>In the leader's node info: the addresses of the voters, with blanks between.</summary>
+    /// <summary>The addresses of the voters, separated by spaces. Set only in the leader's node info.</summary>
     public string Voters { get; init; } = "";
 
-    /// <summary>Those of them that the leader does not reach, or that need a snapshot first.</summary>
+    /// <summary>The voters that the leader can't reach, or that need a snapshot first.</summary>
     public string UnreachedVoters { get; init; } = "";
 
     public string Place => Node.Place;
 
     public string Site => Scheduling.Geotags.SiteOf(Geotag);
 
-    /// <summary>Whether a word is the node's name, one of its addresses, or its host.</summary>
+    /// <summary>Checks whether a text is the node's name, one of its addresses, or its host.</summary>
     public bool IsMeantBy(string text) =>
         text.Length > 0
         && (text == Name || text == Place || text == DataPlace || text == Place[..Place.LastIndexOf(':')]);
@@ -84,7 +84,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
         };
     }
 
-    /// <summary>`key=value` with blanks between, so that other versions can add keys and skip them.</summary>
+    /// <summary>Returns space-separated <c>key=value</c> pairs, so that versions can add and skip keys.</summary>
     public override string ToString()
     {
         (string Key, object Value)[] fields =
@@ -114,7 +114,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
 
-    /// <summary>Null: the text is no node info.</summary>
+    /// <summary>Parses the output of <see cref="ToString"/>. Returns null if the text is malformed.</summary>
     public static NodeInfo? Parse(string text)
     {
         var fields = text.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);

@@ -10,10 +10,10 @@ using Rows = System.Collections.Immutable.ImmutableSortedDictionary<string, stri
 namespace Eos.Roster;
 
 /// <summary>
-/// One node's part in the roster. It follows the format and the keys of the instance, stores them in its data folder,
-/// and says in its node info how far it is.
+/// Keeps one node in sync with the roster. It stores the instance's format and keys in the node's data folder, and
+/// publishes its progress in the node info.
 /// </summary>
-/// <param name="self">The node info without what changes while the node runs.</param>
+/// <param name="self">The part of the node info that does not change while the node runs.</param>
 internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, FormatFile file, ILoggingAdapter log)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -26,37 +26,37 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
 
     public NodeInfo Self => self;
 
-    /// <summary>This node's part of the roster, as its uplink has it. Null: it asks the group.</summary>
+    /// <summary>Supplies the roster from this node's uplink. If null, the metadata store is read instead.</summary>
     public Func<RosterState>? Given { get; init; }
 
-    /// <summary>The last status of this node's member of the group. Null: there is none.</summary>
+    /// <summary>Returns the latest status of this node's Raft member, or null if there is none.</summary>
     public Func<Raft.RaftNodeProtocol.MemberStatus?> Member { get; set; } = () => null;
 
-    /// <summary>When the certificate of its ports expires, in seconds since 1970. 0: it has none.</summary>
+    /// <summary>Returns the expiry time of the node's TLS certificate, in Unix seconds, or 0 if it has none.</summary>
     public Func<uint> CertificateExpires { get; init; } = () => 0;
 
-    /// <summary>Kept by this node's gateway, if it has one.</summary>
+    /// <summary>The live nodes with uplinks, maintained by this node's gateway if it has one.</summary>
     public LinkedNodes Linked { get; } = new();
 
-    /// <summary>The roster at the last look.</summary>
+    /// <summary>The roster as of the last poll.</summary>
     public RosterState Last => _last ?? throw NotJoined();
 
     public SigningKeys Signing => _signing ?? throw NotJoined();
 
-    /// <summary>The format in which this node stores. Code that writes something new asks for it first.</summary>
+    /// <summary>The format in which this node stores data. Check it before writing newer kinds of data.</summary>
     public int Format => Volatile.Read(ref _format);
 
     public bool IsDrained => Last.Drains.ContainsKey(self.Place);
 
-    /// <summary>Returns when the group has this run's node info. Before the node stores or signs anything.</summary>
-    /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
+    /// <summary>Waits until this node's info is stored. Call it before storing or signing anything.</summary>
+    /// <exception cref="EosException">ENOTSUP if this build does not support the instance's format.</exception>
     public async Task JoinAsync(CancellationToken cancel)
     {
         while (!await FollowAsync().ConfigureAwait(false))
             cancel.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Follows the group until it is cancelled.</summary>
+    /// <summary>Polls the roster and applies its changes until cancelled.</summary>
     public async Task KeepAsync(TimeSpan interval, CancellationToken cancel)
     {
         using var timer = new PollTimer(interval);
@@ -74,25 +74,25 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         }
     }
 
-    /// <summary>The roster of now. Null: the group does not answer.</summary>
+    /// <summary>Reads the current roster. Returns null if the metadata store does not respond.</summary>
     public async Task<RosterState?> ReadAsync() =>
         await _look.TakeAsync(Timeout).ConfigureAwait(false) is { } picture
             ? Linked.AddTo(RosterState.From(picture))
             : null;
 
-    /// <summary>False: the group has another version by now, or does not answer.</summary>
+    /// <summary>Writes rows. Returns false on a version conflict or if the metadata store does not respond.</summary>
     private async Task<bool> WriteAsync(ulong? version, Rows rows) =>
         await client.DoAsync(new SetConfiguration(version, rows, null), Timeout).ConfigureAwait(false)
         is ConfigurationSet;
 
-    /// <summary>True: the node info in the group says how this node is.</summary>
+    /// <summary>Applies the roster and publishes the node info. Returns true if the stored info is current.</summary>
     private async Task<bool> FollowAsync()
     {
         if ((Given?.Invoke() ?? await ReadAsync().ConfigureAwait(false)) is not { } roster)
             return false;
         if (roster.Format == 0)
         {
-            // an instance with keys is of a release without formats: its administrator says when it moves on
+            // An instance that already has keys predates formats. Its administrator decides when to upgrade it.
             var format = roster.SigningKeys is null ? self.Levels.Formats.Highest : self.Levels.Formats.Lowest;
             var rows = RosterState.WriteFormat(format);
             if (roster.SigningKeys is null && format >= Levels.VerifiedMetadata)
@@ -130,14 +130,13 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         )
             _last = roster with { NodeInfos = roster.NodeInfos.Replace(stored, info) };
 
-        // Given rows are as old as their last change. Commands wait for a linked node until its node info is as they
-        // want.
+        // An uplink's roster version may be stale, so skip the version check. Commands wait for a linked node's info.
         var version = Given is null ? roster.Version : default(ulong?);
         return roster.NodeInfos.Contains(info)
             || await WriteAsync(version, RosterState.Write(info)).ConfigureAwait(false);
     }
 
-    /// <summary>What the disk refuses is reported in the node info, and tried again at the next look.</summary>
+    /// <summary>Stores the format and keys. Errors appear in the node info and are retried at the next poll.</summary>
     private void Store(RosterState roster)
     {
         var problem = "";

@@ -23,10 +23,10 @@ internal sealed record RosterState(
     ImmutableHashSet<Incarnation> Living
 )
 {
-    /// <summary>The rows of the join tokens.</summary>
+    /// <summary>The key prefix of the join token rows.</summary>
     public const string JoinRows = "join/";
 
-    /// <summary>The places of the group's members, with blanks between, as its leader has written them down.</summary>
+    /// <summary>The row in which the leader lists the addresses of the Raft members, separated by spaces.</summary>
     public const string MembersRow = "qdb/members";
 
     public const string RotationRow = "roster.rotation";
@@ -36,43 +36,43 @@ internal sealed record RosterState(
 
     private static readonly Rows NoRows = ImmutableSortedDictionary.Create<string, string?>(StringComparer.Ordinal);
 
-    /// <summary>Nodes look each second, and the rows stay the same object until they change.</summary>
+    /// <summary>Caches parsed rows. Nodes poll every second, and get the same rows object until it changes.</summary>
     private static readonly ConditionalWeakTable<object, Tuple<NodeInfo[], KeyValuePair<string, string>[]>> Parsed = [];
 
-    /// <summary>The rows that every node follows.</summary>
+    /// <summary>The rows that every node reads.</summary>
     public static ImmutableArray<string> CommonRows { get; } =
     [FormatRow, RotationRow, CapabilityKeyBook.Key, MembersRow, StoreId.Row];
 
-    /// <summary>The format that all nodes store in; 0 until the first node has said it.</summary>
+    /// <summary>The format in which all nodes store data, or 0 until the first node has set it.</summary>
     public int Format { get; init; }
 
-    /// <summary>The <see cref="StoreId"/>; null: the store has none yet.</summary>
+    /// <summary>The <see cref="StoreId"/>, or null if the metadata store has none yet.</summary>
     public string? Store { get; init; }
 
-    /// <summary>Null: the keys were never changed.</summary>
+    /// <summary>The latest key rotation, or null if the keys were never rotated.</summary>
     public KeyRotation? Rotation { get; init; }
 
-    /// <summary>Null until the first node has created them, or if their row is damaged.</summary>
+    /// <summary>The signing keys, or null if they have not been created yet or their row is damaged.</summary>
     public CapabilityKeys? SigningKeys { get; init; }
 
-    /// <summary>By the places of the nodes.</summary>
+    /// <summary>The node drains, by node address.</summary>
     public ImmutableDictionary<string, NodeDrain> Drains { get; init; } = ImmutableDictionary<string, NodeDrain>.Empty;
 
-    /// <summary>The place of the master. Empty: there is none.</summary>
+    /// <summary>The address of the master, or empty if there is none.</summary>
     public string Master { get; init; } = "";
 
-    /// <summary>The places of the running nodes that can be master.</summary>
+    /// <summary>The addresses of the running nodes that can be master.</summary>
     public ImmutableArray<string> Gateways { get; init; } = [];
 
     /// <inheritdoc cref="MembersRow"/>
     public ImmutableArray<string> Members { get; init; } = [];
 
-    /// <summary>
-    /// The home site that an administrator has named, or <see cref="Sites.NoHome"/>. Empty: the default.
-    /// </summary>
+    /// <summary>The home site set by an administrator, <see cref="Sites.NoHome"/>, or empty for the default.</summary>
     public string NamedHome { get; init; } = "";
 
-    /// <summary>A leader of an earlier release does not name them; then all members count as voters.</summary>
+    /// <summary>
+    /// The addresses of the voters. Older leaders do not publish them; then all members count as voters.
+    /// </summary>
     public List<string> Voters =>
         Members.Intersect(Running.SelectMany(info => info.Voters.Split(' '))).ToList() is [_, ..] named
             ? named
@@ -82,11 +82,11 @@ internal sealed record RosterState(
 
     public IEnumerable<NodeInfo> Away => NodeInfos.Except(Running);
 
-    /// <summary>The places of nodes that have a session, and have not written their node info yet.</summary>
+    /// <summary>The addresses of nodes that have a session but have not written their node info yet.</summary>
     public IEnumerable<string> Starting =>
         Living.Except(NodeInfos.Select(info => info.Node)).Select(node => node.Place).Order(StringComparer.Ordinal);
 
-    /// <summary>The highest level of messages that all nodes know, also those that are away.</summary>
+    /// <summary>The highest message level that all nodes support, including offline nodes.</summary>
     public int MessageLevel => NodeInfos.Select(info => info.Levels.Messages.Highest).DefaultIfEmpty().Min();
 
     public bool IsRunning(NodeInfo info) => Living.Contains(info.Node);

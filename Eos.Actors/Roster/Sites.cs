@@ -4,15 +4,15 @@ using System.Runtime.CompilerServices;
 namespace Eos.Roster;
 
 /// <summary>
-/// The sites of an instance, which are the first steps of its nodes' geotags. The Raft leader, the master and all
-/// shards stay at the home site, so that requests there do not wait for a long link.
+/// The sites of an instance, which are the first components of its nodes' geotags. The Raft leader, the master and all
+/// shards stay at the home site, so that requests there avoid the latency between sites.
 /// </summary>
 internal sealed class Sites
 {
     public const string HomeRow = "site.home",
         NoHome = "none";
 
-    /// <summary>Gateways ask for each request, and a roster stays the same for a second.</summary>
+    /// <summary>A cache per roster. Gateways need the sites for each request, and a roster lasts a second.</summary>
     private static readonly ConditionalWeakTable<RosterState, Sites> Known = [];
 
     private readonly RosterState _roster;
@@ -38,29 +38,29 @@ internal sealed class Sites
 
     public ImmutableArray<string> Names { get; }
 
-    /// <summary>Empty: there is none.</summary>
+    /// <summary>The home site, or empty if there is none.</summary>
     public string Home { get; }
 
     /// <summary>The addresses of the running nodes at the home site.</summary>
     public ImmutableArray<string> HomeNodes { get; }
 
-    /// <summary>Those that have a gateway and are not drained.</summary>
+    /// <summary>The addresses of the home site's nodes that have a gateway and are not drained.</summary>
     public ImmutableArray<string> HomeGateways { get; }
 
     public static Sites Of(RosterState roster) => Known.GetValue(roster, _ => new Sites(roster));
 
-    /// <summary>Empty: it is not known.</summary>
+    /// <summary>Returns the site of the node at an address, or an empty string if it is unknown.</summary>
     public string SiteOf(string place) => _roster.NodeInfos.FirstOrDefault(info => info.Place == place)?.Site ?? "";
 
     public int CountVoters(string site) => _roster.Voters.Count(voter => SiteOf(voter) == site);
 
-    /// <summary>Whether the other sites have a majority of the voters, and a gateway.</summary>
+    /// <summary>Checks whether the other sites have a running majority of the voters, and a gateway.</summary>
     public bool KeepsMetadataWithout(string site) =>
         _roster.Voters.Count(voter => SiteOf(voter) != site && _roster.Running.Any(info => info.Place == voter))
             > _roster.Voters.Count / 2
         && _roster.Gateways.Any(gateway => SiteOf(gateway) != site);
 
-    /// <summary>The site with most voters. If each of several has one, every commit crosses a link anyway.</summary>
+    /// <summary>Returns the site with the most voters. A tie at one each gives none: all commits cross sites.</summary>
     private string FindDefaultHome()
     {
         var max = Names.Max(CountVoters);

@@ -4,28 +4,28 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>A filesystem that has a replica and serves. Load 0 to 1; streams that are open on it.</summary>
+/// <summary>An online filesystem that holds a replica, with its load (0 to 1) and its number of open streams.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams)
 {
-    /// <summary>Its node is about to restart.</summary>
+    /// <summary>Whether the filesystem's node is about to restart.</summary>
     internal bool IsAvoided { get; init; }
 }
 
-/// <summary>Chooses from where bytes are read.</summary>
+/// <summary>Chooses the filesystem to read a file from.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Access
 {
-    /// <summary>Streams on one filesystem that count as much as a disk that is always busy.</summary>
+    /// <summary>The number of streams on one filesystem that counts as much as a fully busy disk.</summary>
     private const double StreamsOfFullLoad = 100;
 
     /// <summary>
-    /// Tenths of load that count as equal, so that readers do not all go to the disk that happened to be idle at the
-    /// last report.
+    /// The number of buckets that load is rounded to, so that readers do not all go to the disk that happened to be
+    /// idle at the last report.
     /// </summary>
     private const double LoadSteps = 5;
 
-    /// <summary>The holders, best first: not drained, nearest to the geotag, the least busy, then in turns.</summary>
+    /// <summary>Orders the holders: undrained first, then nearest, then least loaded, then pseudo-randomly.</summary>
     public static ImmutableArray<FsId> Order(IEnumerable<Holder> holders, string geotag, ulong turn) =>
         [
             .. holders

@@ -4,8 +4,8 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>Where a file is and should be.</summary>
-/// <param name="Serving">Those of its places that serve now, the best source first.</param>
+/// <summary>Describes a file whose replicas are to be adjusted to its layout.</summary>
+/// <param name="Serving">The file's locations that are online, with the best source first.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdjustmentRequest(
     ImmutableArray<FsId> Locations,
@@ -15,30 +15,28 @@ public sealed record AdjustmentRequest(
     ulong Turn
 )
 {
-    /// <summary>As many as the layout wants.</summary>
+    /// <summary>The number of replicas or stripes that the layout requires.</summary>
     public int Replicas => Layout.Stripes;
 
-    /// <summary>Only add: no place is given up.</summary>
+    /// <summary>Whether copies are only added, and no location is dropped.</summary>
     public bool KeepsAll { get; init; }
 }
 
-/// <summary>A replica or stripe to make, and the lost place that it takes over, if there is one.</summary>
+/// <summary>A replica or stripe to create, and the lost location that it replaces, if any.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Restoration(FsId Target, FsId? Replaces);
 
-/// <summary>What brings a file to the replicas that it should have.</summary>
+/// <summary>The copies to create and to drop so that a file matches its layout.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AdjustmentPlan(ImmutableArray<Restoration> Restorations, ImmutableArray<FsId> Drops);
 
-/// <summary>
-/// Decides which replicas are made and which are given up. A place that does not serve counts as lost.
-/// </summary>
+/// <summary>Decides which replicas to create and which to drop. An offline location counts as lost.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Adjustment
 {
     /// <summary>
-    /// Refusals: ENODEV without any place, ENETUNREACH when none serves, ENOSPC when not one of the missing replicas
-    /// has a place to go.
+    /// Plans the adjustment. Fails with ENODEV if the file has no location, ENETUNREACH if too few are online, or
+    /// ENOSPC if none of the missing replicas can be placed.
     /// </summary>
     public static (AdjustmentPlan Plan, Refusal? Refusal) Plan(
         AdjustmentRequest r,
@@ -86,10 +84,12 @@ public static class Adjustment
         return (nothing, refusal);
     }
 
-    /// <summary>Nobody knows here which stripe is on which filesystem: none that serves is given up.</summary>
+    /// <summary>
+    /// Returns the replicas to drop. Online stripes are never dropped, since their indexes are unknown.
+    /// </summary>
     private static IEnumerable<FsId> Surplus(AdjustmentRequest r) => r.Layout.IsCoded ? [] : r.Serving.Skip(r.Replicas);
 
-    /// <summary>Why no stripe can be made now; null: they can.</summary>
+    /// <summary>Returns the reason why no stripe can be rebuilt now, or null if rebuilding is possible.</summary>
     private static Refusal? WhyNoStripes(AdjustmentRequest r)
     {
         if (r.Serving.Length < r.Layout.Needed)

@@ -5,31 +5,30 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// How a file is to be stored again. Its text is that of EOS's jobs: `FID:SPACE[.GROUP]#LAYOUT[~PLACEMENT]`, with 16
-/// and
-/// 8 hexadecimal digits.
+/// The target layout and location of a file conversion. Its text form is that of EOS's conversion jobs:
+/// <c>FID:SPACE[.GROUP]#LAYOUT[~PLACEMENT]</c>, with 16 hexadecimal digits for FID and 8 for LAYOUT.
 /// </summary>
-/// <param name="Place">A space, or a group such as `default.3`; empty: the space where the file is.</param>
+/// <param name="Place">A space, a group such as <c>default.3</c>, or empty for the file's current space.</param>
 internal sealed record Conversion(LayoutId Layout, string Place)
 {
-    /// <summary>Attributes that begin so say, for a pattern of names, `LAYOUT` or `LAYOUT|PLACEMENT`.</summary>
+    /// <summary>The prefix of attributes that map a name pattern to <c>LAYOUT[|PLACEMENT]</c>.</summary>
     public const string RulePrefix = "sys.conversion.";
 
-    /// <summary>Empty: scattered.</summary>
+    /// <summary>The placement policy, or empty for scattered.</summary>
     public string Policy { get; init; } = "";
 
     public string Space => Place.Split('.')[0];
 
-    /// <summary>Empty: any.</summary>
+    /// <summary>The target group, or empty for any group.</summary>
     public string Group => Place.Contains('.', StringComparison.Ordinal) ? Place : "";
 
     public string TextFor(FileId file) => $"{file.Value:x16}:{Place}#{Layout}{(Policy.Length > 0 ? "~" : "")}{Policy}";
 
-    /// <summary>Whether <see cref="TextFor"/> has written the text.</summary>
+    /// <summary>Checks whether a text is the output of <see cref="TextFor"/> for the file.</summary>
     internal static bool IsTextFor(FileId file, string text) =>
         text.StartsWith($"{file.Value:x16}:", StringComparison.Ordinal);
 
-    /// <summary>Reads what <see cref="TextFor"/> has written.</summary>
+    /// <summary>Parses the output of <see cref="TextFor"/>.</summary>
     public static Conversion Read(string text)
     {
         var parts = text[(text.IndexOf(':', StringComparison.Ordinal) + 1)..].Split('#', 2);
@@ -39,9 +38,9 @@ internal sealed record Conversion(LayoutId Layout, string Place)
         return new Conversion(layout, parts[0]) { Policy = parts[1][8..].TrimStart('~') };
     }
 
-    /// <summary>From the words of an administrator. The file keeps the type of its checksum.</summary>
-    /// <param name="layout">`replica:2`, `raid6`, `rs:8+3`, or a layout id of 8 hexadecimal digits.</param>
-    /// <param name="now">The layout that the file has.</param>
+    /// <summary>Parses an administrator's arguments. The file keeps its checksum type.</summary>
+    /// <param name="layout"><c>replica:2</c>, <c>raid6</c>, <c>rs:8+3</c>, or an 8-digit hex layout id.</param>
+    /// <param name="now">The file's current layout.</param>
     public static (Conversion? Conversion, Refusal? Refusal) Parse(
         string layout,
         string place,
@@ -56,13 +55,13 @@ internal sealed record Conversion(LayoutId Layout, string Place)
         return refusal is null ? (new Conversion(id, place) { Policy = policy }, null) : (null, refusal);
     }
 
-    /// <summary>The same from the value of an attribute.</summary>
+    /// <summary>Parses the value of a conversion attribute.</summary>
     public static (Conversion? Conversion, Refusal? Refusal) ParseRule(string rule, string place, LayoutId now) =>
         rule.Split('|', 2) is [var layout, var policy]
             ? Parse(layout, place, policy, now)
             : Parse(rule, place, "", now);
 
-    /// <summary>Why a directory may not have this attribute; null: it may, or it is no rule.</summary>
+    /// <summary>Validates a directory attribute. Returns null if it is valid or is not a conversion rule.</summary>
     public static Refusal? Check(string key, string value) =>
         key.StartsWith(RulePrefix, StringComparison.Ordinal)
             ? ParseRule(value, "", LayoutId.Create(LayoutType.Plain, 1, ChecksumType.Adler32)).Refusal

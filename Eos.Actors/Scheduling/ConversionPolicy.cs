@@ -5,19 +5,19 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// The keys `policy.conversion…` of a space: `EVENT=LAYOUT@SPACE` converts a file of that space when it is closed, and
-/// `EVENT.size` limits that by size. Pure.
+/// Evaluates the <c>policy.conversion…</c> keys of a space. <c>EVENT=LAYOUT@SPACE</c> converts a file of that space
+/// when it is closed, and <c>EVENT.size</c> restricts the rule by file size.
 /// </summary>
 internal static class ConversionPolicy
 {
-    /// <summary>The switch, in the space `default`, and what the other keys begin with.</summary>
+    /// <summary>The on/off key in the space <c>default</c>, and the prefix of the other keys.</summary>
     public const string Key = "policy.conversion";
 
     public const string Creation = "creation",
         Injection = "injection",
         Access = "access";
 
-    /// <summary>Why a space may not have this; null: it may.</summary>
+    /// <summary>Validates a conversion setting of a space. Returns null if it is valid.</summary>
     public static Refusal? Check(string key, string value)
     {
         if (key == Key)
@@ -31,8 +31,8 @@ internal static class ConversionPolicy
         Refusal Invalid(string wanted) => new(Errno.Invalid, $"'{key}' is {wanted}, not '{value}'");
     }
 
-    /// <summary>Null: no rule fits, or the file is stored so already.</summary>
-    /// <param name="keys">Of the space where the file is.</param>
+    /// <summary>Returns the conversion for a file, or null if no rule matches or the file already conforms.</summary>
+    /// <param name="keys">The settings of the file's current space.</param>
     public static Conversion? Find(
         IReadOnlyDictionary<string, string> keys,
         string space,

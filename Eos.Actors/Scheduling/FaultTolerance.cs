@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>How many nodes, or else disks, may fail in the worst case while a file stays readable. Pure.</summary>
+/// <summary>The number of nodes, or else disks, that may fail in the worst case while a file stays readable.</summary>
 internal readonly record struct FaultTolerance(int Nodes, int Disks)
 {
     private const string KeyPrefix = "tolerance";
@@ -20,7 +20,7 @@ internal readonly record struct FaultTolerance(int Nodes, int Disks)
         return new FaultTolerance(fullestFirst.TakeWhile(copies => (lost += copies) <= disks).Count(), disks);
     }
 
-    /// <summary>The tolerance that remains in the worst case after some disks on some nodes have failed.</summary>
+    /// <summary>Returns the worst-case tolerance that remains after some disks on some nodes have failed.</summary>
     public FaultTolerance After(int failedDisks, int failedNodes)
     {
         var nodes = Math.Max(0, Nodes - failedNodes);
@@ -29,7 +29,7 @@ internal readonly record struct FaultTolerance(int Nodes, int Disks)
         return new FaultTolerance(nodes, Math.Max(nodes, Disks - failedDisks));
     }
 
-    /// <summary>The lowest tolerance among counted files. Null: none was counted.</summary>
+    /// <summary>Returns the lowest tolerance among the counter keys, or null if no file was counted.</summary>
     public static FaultTolerance? Lowest(IEnumerable<string> keys)
     {
         var counted = keys.Select(key => key.Split(':')).Where(parts => parts is [KeyPrefix, _, _]).ToList();

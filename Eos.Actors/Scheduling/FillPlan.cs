@@ -1,6 +1,6 @@
 namespace Eos.Scheduling;
 
-/// <summary>A filesystem, a group or a geotag, and how full it is. Bytes.</summary>
+/// <summary>The usage and capacity of a filesystem, group or geotag, in bytes.</summary>
 internal sealed record FillLevel(string Name, double Used, double Capacity)
 {
     public bool Takes { get; init; } = true;
@@ -9,22 +9,22 @@ internal sealed record FillLevel(string Name, double Used, double Capacity)
 }
 
 /// <summary>
-/// Which of some levels give bytes and which take them, until all are between two marks. It books the moves that it has
-/// granted, so they need not show in reports first. No move crosses the other mark, so balancing ends.
+/// Plans moves between fill levels until all are between a low and a high mark. Planned moves are counted at once,
+/// without waiting for reports. No move crosses the opposite mark, so balancing terminates.
 /// </summary>
 internal sealed class FillPlan
 {
-    /// <summary>The marks lie a little inside the threshold, so that the result is below it and stays so.</summary>
+    /// <summary>The factor that puts the marks just inside the threshold, so the result stays within it.</summary>
     private const double Margin = 0.98;
 
     private readonly Dictionary<string, FillLevel> _levels;
     private readonly double _givesAbove;
     private readonly double _takesBelow;
 
-    /// <summary>Bytes that the emptiest need beyond what the fullest have to give.</summary>
+    /// <summary>The bytes that underfull levels need beyond the excess of the overfull ones.</summary>
     private double _wanted;
 
-    /// <param name="middle">Levels between the marks give above it and take below it. Null: they do neither.</param>
+    /// <param name="middle">The fill that splits in-range levels into sources and targets; null for neither.</param>
     public FillPlan(IReadOnlyCollection<FillLevel> levels, double low, double high, double? middle)
     {
         _levels = levels.ToDictionary(level => level.Name);
@@ -47,7 +47,7 @@ internal sealed class FillPlan
 
     public IEnumerable<FillLevel> Under => Levels.Where(level => level.Filled < Low);
 
-    /// <summary>With marks so far from the mean of all levels; 0.05 is five points of fill.</summary>
+    /// <summary>Creates a plan with marks at these distances from the mean; 0.05 is five percentage points.</summary>
     public static FillPlan Around(IReadOnlyCollection<FillLevel> levels, double below, double above)
     {
         var mean = levels.Select(level => level.Filled).DefaultIfEmpty().Average();
@@ -60,8 +60,8 @@ internal sealed class FillPlan
         _levels.TryGetValue(name, out var level)
         && (level.Filled > High || (_wanted > 0 && level.Filled > _givesAbove));
 
-    /// <summary>Books a move to the emptiest level that may take it.</summary>
-    /// <returns>The name of that level; null: there is none.</returns>
+    /// <summary>Reserves a move to the emptiest level that can accept it.</summary>
+    /// <returns>The name of that level, or null if there is none.</returns>
     public string? Book(string from, double bytes, Func<string, bool> allows)
     {
         if (bytes <= 0 || !Gives(from))
@@ -85,7 +85,7 @@ internal sealed class FillPlan
         return target.Name;
     }
 
-    /// <summary>Takes back a move that has not happened.</summary>
+    /// <summary>Cancels the reservation of a move that did not happen.</summary>
     public void Cancel(string from, string to, double bytes)
     {
         Move(to, from, bytes);

@@ -2,11 +2,11 @@ using System.ComponentModel;
 
 namespace Eos.Scheduling;
 
-/// <summary>Geotags: where something stands, from the large to the small, as `geneva::building513::rack7`.</summary>
+/// <summary>Compares geotags, which are hierarchical locations such as <c>geneva::building513::rack7</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Geotags
 {
-    /// <summary>How many steps from the large two places have in common; 0 if one of them is not known.</summary>
+    /// <summary>Returns the number of leading components that two geotags share, or 0 if either is empty.</summary>
     public static int Common(string one, string other)
     {
         var left = Steps(one);
@@ -17,20 +17,20 @@ public static class Geotags
         return same;
     }
 
-    /// <summary>The steps that two places have in common, as a geotag.</summary>
+    /// <summary>Returns the common prefix of two geotags.</summary>
     public static string Shared(string one, string other) => string.Join("::", Steps(one).Take(Common(one, other)));
 
-    /// <summary>The first step. Empty: the place is not known.</summary>
+    /// <summary>Returns the first component of a geotag, or an empty string if the geotag is empty.</summary>
     internal static string SiteOf(string geotag) => Steps(geotag).FirstOrDefault("");
 
     private static string[] Steps(string geotag) =>
         geotag.Split("::", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }
 
-/// <summary>Chance that is the same for the same turn, so that rules stay functions.</summary>
+/// <summary>Derives pseudo-random values from a number, so that placement rules stay deterministic.</summary>
 internal static class Lots
 {
-    /// <summary>Spreads a number over all bits (the finaliser of SplitMix64).</summary>
+    /// <summary>Mixes the bits of a number with the SplitMix64 finalizer.</summary>
     public static ulong Mix(ulong x)
     {
         x += 0x9e3779b97f4a7c15;

@@ -4,26 +4,26 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>How the bytes of one transfer go.</summary>
-/// <param name="Bandwidth">MB (1 000 000 bytes) a second at most; 0: as fast as it goes.</param>
-/// <param name="Type">EOS's word of how the file is written; empty: as always.</param>
+/// <summary>The I/O settings of one transfer.</summary>
+/// <param name="Bandwidth">The max rate in MB/s (1 MB is 1,000,000 bytes), or 0 for unlimited.</param>
+/// <param name="Type">EOS's <c>iotype</c>, which sets how the file is written, or empty for the default.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IoPlan(uint Bandwidth, string Type)
 {
     public static readonly IoPlan None = new(0, "");
 
-    /// <summary>Each block is on stable storage before the next one is taken.</summary>
+    /// <summary>Whether each block is synced to stable storage before the next one is accepted.</summary>
     public bool SyncsEach => Type is "sync" or "dsync";
 }
 
-/// <summary>What an I/O policy is chosen from.</summary>
-/// <param name="Writes">A transfer to the instance; else from it.</param>
-/// <param name="Space">A key of the space; null: not set.</param>
-/// <param name="Attributes">The directory's.</param>
-/// <param name="Asked">What the client asks for.</param>
-/// <param name="App">The application that the client names.</param>
-/// <param name="IsUser">Whether the caller is that user, by name or number.</param>
-/// <param name="IsGroup">Whether that is the caller's group.</param>
+/// <summary>The inputs for choosing an I/O policy.</summary>
+/// <param name="Writes">True for an upload, false for a download.</param>
+/// <param name="Space">Returns the value of a space setting, or null if it is not set.</param>
+/// <param name="Attributes">The directory's attributes.</param>
+/// <param name="Asked">The options that the client requested.</param>
+/// <param name="App">The application name that the client sent.</param>
+/// <param name="IsUser">Checks whether a user name or uid is the caller's.</param>
+/// <param name="IsGroup">Checks whether a group is the caller's.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IoQuestion(
     bool Writes,
@@ -40,16 +40,16 @@ public sealed record IoQuestion(
 }
 
 /// <summary>
-/// Which of the I/O policies `bandwidth`, `iotype`, `iopriority` and `schedule` counts for a transfer, by EOS's order,
-/// the weakest first: the space (`policy.bandwidth`, then `policy.bandwidth:r`), its word for the caller's group, user,
-/// application (`bandwidth:r.app:name`), the directory's `sys.forced.bandwidth:r`, the client.
+/// Resolves the I/O policies <c>bandwidth</c>, <c>iotype</c>, <c>iopriority</c> and <c>schedule</c>. As in EOS,
+/// precedence rises from the space (<c>policy.bandwidth</c>, then with <c>:r</c>), through its group, user and
+/// application settings (<c>bandwidth:r.app:name</c>) and the directory's <c>sys.forced.*</c>, to the client.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class IoPolicy
 {
     public static readonly string[] Names = ["bandwidth", "iotype", "iopriority", "schedule"];
 
-    /// <summary>The keys by which clients ask.</summary>
+    /// <summary>The option keys with which clients request a policy.</summary>
     public const string BandwidthKey = "eos.iobw",
         TypeKey = "eos.iotype";
 
@@ -68,14 +68,14 @@ public static class IoPolicy
             q.Asked.IoType ?? ValueOf(q, "iotype") ?? ""
         );
 
-    /// <summary>False: none of these keys of a space or a directory has a say in <see cref="Decide"/>.</summary>
+    /// <summary>Checks whether any of these space or directory keys can affect <see cref="Decide"/>.</summary>
     internal static bool IsAmong(IEnumerable<string> keys) =>
         keys.Any(key =>
             key.Contains("bandwidth", StringComparison.Ordinal) || key.Contains("iotype", StringComparison.Ordinal)
         );
 
-    /// <summary>Why a policy may not have this value; null: it may. EINVAL.</summary>
-    /// <param name="name">`bandwidth`, `bandwidth:r`, `bandwidth:w.app:name`; others are not judged here.</param>
+    /// <summary>Returns EINVAL if a policy's value is invalid, or null. Unknown policies are not checked.</summary>
+    /// <param name="name">For example <c>bandwidth</c>, <c>bandwidth:r</c> or <c>bandwidth:w.app:name</c>.</param>
     public static Refusal? Check(string name, string value)
     {
         var plain = name.Split(':', 2)[0];

@@ -5,20 +5,20 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>How new files are stored: the layout with its number of replicas and its checksum, and the space.</summary>
+/// <summary>Specifies how new files are stored: the layout, the number of copies, the checksum and the space.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LayoutChoice(LayoutType Type, int Stripes, ChecksumType Checksum, int BlockSizeCode, string Space)
 {
-    /// <summary>Only this group of the space; empty: any.</summary>
+    /// <summary>The only group of the space to use, or empty for any group.</summary>
     public string Group { get; init; } = "";
 
-    /// <summary>How the replicas stand to each other.</summary>
+    /// <summary>The policy that places the replicas relative to each other.</summary>
     public PlacementPolicy Placement { get; init; } = PlacementPolicy.Scattered;
 
-    /// <summary>Bytes to reserve.</summary>
+    /// <summary>The space to reserve, in bytes.</summary>
     public ulong Booking { get; init; }
 
-    /// <summary>Of an erasure-coded layout: how many of the stripes are parity.</summary>
+    /// <summary>The number of parity stripes of an erasure-coded layout.</summary>
     public int Parities { get; init; }
 
     public LayoutId Layout =>
@@ -27,12 +27,12 @@ public sealed record LayoutChoice(LayoutType Type, int Stripes, ChecksumType Che
             : LayoutId.CreateCoded(Type, Stripes, Parities, Checksum, BlockSizeCode);
 }
 
-/// <summary>What a layout is chosen from.</summary>
-/// <param name="Usual">What the instance does where nobody says anything.</param>
-/// <param name="Asked">What the client asks for.</param>
-/// <param name="Attributes">The directory's.</param>
-/// <param name="Spaces">What is configured for each space, and how full it is.</param>
-/// <param name="MayPass">A sudoer: may write into full spaces.</param>
+/// <summary>The inputs for choosing a layout.</summary>
+/// <param name="Usual">The instance's default.</param>
+/// <param name="Asked">The options that the client requested.</param>
+/// <param name="Attributes">The directory's attributes.</param>
+/// <param name="Spaces">The policies and state of each space.</param>
+/// <param name="MayPass">Whether the caller is a sudoer, who may write to full spaces.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LayoutQuestion(
     LayoutChoice Usual,
@@ -42,10 +42,10 @@ public sealed record LayoutQuestion(
     bool MayPass
 );
 
-/// <summary>A space as policies see it.</summary>
-/// <param name="Policies">Values by the key behind `policy.`: `layout`, `space`, `altspaces`.</param>
-/// <param name="IsFull">Its bytes are more than its nominal size.</param>
-/// <param name="Takes">A filesystem of it takes new bytes now.</param>
+/// <summary>The state of a space that layout policies need.</summary>
+/// <param name="Policies">The policy values by name, such as <c>layout</c> or <c>altspaces</c>.</param>
+/// <param name="IsFull">Whether the space's usage exceeds its nominal size.</param>
+/// <param name="Takes">Whether any filesystem of the space currently accepts writes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpaceFacts(ImmutableDictionary<string, string> Policies, bool IsFull, bool Takes);
 
@@ -57,21 +57,21 @@ public sealed record SpaceFacts(ImmutableDictionary<string, string> Policies, bo
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LayoutPolicy
 {
-    /// <summary>The largest number of replicas, or of stripes.</summary>
+    /// <summary>The max number of replicas or stripes.</summary>
     public const int MaxStripes = CodedLayout.MaxStripes;
 
-    /// <summary>The space whose policies count where nothing else is chosen.</summary>
+    /// <summary>The space whose policies apply when no other is chosen.</summary>
     public const string DefaultSpace = "default";
 
     private const int ReplicasOfReplica = 2;
     private static readonly string[] BlockSizes = ["4k", "64k", "128k", "512k", "1M", "4M", "16M", "64M"];
 
-    // the layout first: it sets the number of replicas
+    // The layout comes first, because it sets the number of replicas.
     private static readonly string[] Names = ["layout", "nstripes", "checksum", "blocksize"];
 
     /// <summary>
-    /// The choice for a file. EINVAL: a word that says nothing; ENOTSUP: a layout that is not built here; ENOSPC: the
-    /// space has its nominal size.
+    /// Chooses the layout and space for a file. Fails with EINVAL for an invalid value, ENOTSUP for an unsupported
+    /// layout, or ENOSPC if the space has reached its nominal size.
     /// </summary>
     public static (LayoutChoice Choice, Refusal? Refusal) FindSpace(LayoutQuestion q)
     {
@@ -112,10 +112,10 @@ public static class LayoutPolicy
             : (choice, refusal ?? CodedLayout.Against(choice.Layout));
     }
 
-    /// <summary>Why a directory may not have this attribute; null: it may, or it is none that is obeyed here.</summary>
+    /// <summary>Validates a directory attribute. Returns null if it is valid or is not a layout attribute.</summary>
     public static Refusal? Check(string key, string value) => CheckWord(NameOf(key), value);
 
-    /// <summary>Whether the attribute says where new files go, or how many replicas they have.</summary>
+    /// <summary>Checks whether an attribute sets where new files go, or how many replicas they have.</summary>
     public static bool Places(string key) => NameOf(key) is "layout" or "nstripes" or "space" or "group";
 
     private static string NameOf(string key) =>
@@ -123,7 +123,7 @@ public static class LayoutPolicy
         : key.StartsWith("user.forced.", StringComparison.Ordinal) ? key["user.forced.".Length..]
         : "";
 
-    /// <summary>Why a space may not have this policy, by the key behind `policy.`.</summary>
+    /// <summary>Validates a space policy, named without <c>policy.</c>. Returns null if it is valid.</summary>
     public static Refusal? CheckWord(string name, string value) =>
         name switch
         {
@@ -136,9 +136,7 @@ public static class LayoutPolicy
             _ => With(new LayoutChoice(LayoutType.Plain, 1, ChecksumType.Adler32, 0, ""), name, value).Refusal,
         };
 
-    /// <summary>
-    /// What the directory forces, by the key behind `forced.`: the user's word over the system's, where users may.
-    /// </summary>
+    /// <summary>Returns the directory's forced settings. If allowed, user values override system values.</summary>
     private static ImmutableDictionary<string, string> Forced(IReadOnlyDictionary<string, string> attributes)
     {
         var forced = ImmutableDictionary.CreateBuilder<string, string>();
@@ -166,8 +164,8 @@ public static class LayoutPolicy
     }
 
     /// <summary>
-    /// The client's space, else the default space's policy, else the default; then the directory's; then another that
-    /// stands in for one that is full or takes nothing.
+    /// Chooses the space from the directory, the client, the default space's policy or the default, in that order.
+    /// Falls back to an alternative space if the chosen one is full or not writable.
     /// </summary>
     private static (LayoutChoice Choice, Refusal? Refusal) WithSpace(
         LayoutQuestion q,
@@ -204,7 +202,7 @@ public static class LayoutPolicy
 
     private static SpaceFacts? FindSpace(LayoutQuestion q, string space) => q.Spaces.GetValueOrDefault(space);
 
-    /// <summary>The space's own policy, else that of the default space.</summary>
+    /// <summary>Returns a space's policy value, falling back to the default space's.</summary>
     private static string? Policy(LayoutQuestion q, string space, string name) =>
         FindSpace(q, space)?.Policies.GetValueOrDefault(name)
         ?? FindSpace(q, DefaultSpace)?.Policies.GetValueOrDefault(name);
@@ -236,7 +234,7 @@ public static class LayoutPolicy
                     )
                 );
             case "nstripes" when choice.Type == LayoutType.Rs:
-                return (choice, null); // the layout's name says it
+                return (choice, null); // The layout's name already sets the number of stripes.
             case "nstripes":
                 return
                     int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var stripes)

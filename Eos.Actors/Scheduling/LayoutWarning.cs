@@ -3,12 +3,12 @@ using System.ComponentModel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// What is said to whoever sets a layout that new files can't have yet, or that keeps less than it promises.
+/// Creates the warning for a layout that new files can't use yet, or that is less redundant than it should be.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LayoutWarning
 {
-    /// <summary>Empty: a new file would be placed at this moment, as it should be.</summary>
+    /// <summary>Returns the warning, or an empty string if a new file could be placed properly now.</summary>
     public static string Explain(LayoutQuestion question, IReadOnlyCollection<Candidate> candidates)
     {
         var (choice, refusal) = LayoutPolicy.FindSpace(question);

@@ -4,10 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>A filesystem that might take new bytes, as placement sees it. Byte counts in bytes.</summary>
-/// <param name="Node">The node that it belongs to, by the address of its data port.</param>
-/// <param name="Geotag">Where the node stands, from the large to the small: `geneva::building513`.</param>
-/// <param name="Writable">On, booted, online and not draining.</param>
+/// <summary>A filesystem that placement may choose for new data. Sizes are in bytes.</summary>
+/// <param name="Node">The address of the data port of the filesystem's node.</param>
+/// <param name="Geotag">The node's location, such as <c>geneva::building513</c>.</param>
+/// <param name="Writable">Whether the filesystem is enabled, booted, online and not draining.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Candidate(
     FsId Fs,
@@ -20,52 +20,52 @@ public sealed record Candidate(
     ulong Headroom
 )
 {
-    /// <summary>What may still be used.</summary>
+    /// <summary>The free space beyond the headroom, in bytes.</summary>
     public ulong Usable => Free > Headroom ? Free - Headroom : 0;
 
-    /// <summary>It would be writable if its server were running.</summary>
+    /// <summary>Whether the filesystem would be writable if its node were running.</summary>
     internal bool IsDown { get; init; }
 
-    /// <summary>Its node is about to restart: uploads go there only if they must.</summary>
+    /// <summary>Whether the node is about to restart, so that uploads use it only as a last resort.</summary>
     internal bool IsAvoided { get; init; }
 
-    /// <summary>That of its space.</summary>
+    /// <summary>The placement strategy of the filesystem's space.</summary>
     internal Strategy Strategy { get; init; }
 }
 
-/// <summary>What is wanted: so many filesystems of one group, each on another node.</summary>
-/// <param name="Size">Bytes that each of them gets.</param>
-/// <param name="Turn">Grows with every placement: groups and filesystems take turns.</param>
+/// <summary>A request for a number of filesystems in one group, each on a different node.</summary>
+/// <param name="Size">The number of bytes that each filesystem receives.</param>
+/// <param name="Turn">A counter that grows with each placement, to rotate groups and filesystems.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ulong Turn)
 {
-    /// <summary>Not these: the client could not reach them.</summary>
+    /// <summary>The filesystems not to use, such as those that the client could not reach.</summary>
     public ImmutableArray<FsId> Excluded { get; init; } = [];
 
-    /// <summary>Only this group, by its name or its number in the space; empty: any.</summary>
+    /// <summary>The only group to use, by name or by index in the space, or empty for any group.</summary>
     public string Group { get; init; } = "";
 
-    /// <summary>How the replicas stand to each other.</summary>
+    /// <summary>The policy that places the replicas relative to each other.</summary>
     public PlacementPolicy Policy { get; init; } = PlacementPolicy.Scattered;
 
     /// <summary>
-    /// Replicas that are there already: the new ones go to their group, to other nodes, and away from where they stand.
+    /// The filesystems of existing replicas. New ones go to the same group, but to other nodes and locations.
     /// </summary>
     public ImmutableArray<FsId> Beside { get; init; } = [];
 
     /// <summary>
-    /// The filesystems get stripes, of which so many may be lost: several may be on one node, but no more than that
-    /// where it can be kept. 0: they get replicas.
+    /// The number of parity stripes, or 0 for replicas. Stripes may share a node, but if possible no node gets more
+    /// than this number.
     /// </summary>
     public int Parities { get; init; }
 
-    /// <summary>The first of scattered replicas goes as near to it as possible. Empty: it is not known.</summary>
+    /// <summary>The client's geotag, if known. The first scattered replica is placed nearest to it.</summary>
     internal string ClientGeotag { get; init; } = "";
 
-    /// <summary>How often each group has had its turn.</summary>
+    /// <summary>The number of completed rotations through all groups.</summary>
     internal ulong Round { get; init; }
 
-    /// <summary>What filesystems for a new file of so many bytes have to be.</summary>
+    /// <summary>Creates the request for a new file with the given layout and size.</summary>
     public static PlacementRequest For(string space, LayoutId layout, ulong size, ulong turn) =>
         new(space, layout.Stripes, layout.IsCoded ? size / (ulong)layout.Needed : size, turn)
         {
@@ -74,16 +74,16 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
 }
 
 /// <summary>
-/// Chooses where new bytes go: all replicas of a file within one group, each on another node, spread over places with
-/// different geotags as far as there are. Groups take turns; within a group the emptier filesystem is likelier to be
-/// taken.
+/// Chooses the filesystems for new data. All replicas of a file go to one group, each to a different node, and to
+/// different geotags where possible. Groups are used in rotation; within a group, emptier filesystems are more likely
+/// to be chosen.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Placement
 {
     /// <summary>
-    /// The filesystems, head first. Refusals: ENOSPC when no group has room on so many nodes, ENONET when nothing
-    /// writable is there at all.
+    /// Returns the chosen filesystems, head first. Fails with ENOSPC if no group has free space on enough nodes, or
+    /// ENONET if no filesystem is writable.
     /// </summary>
     public static (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
         PlacementRequest request,
@@ -106,9 +106,9 @@ public static class Placement
         return ChooseInTurn(request, groups.Count, index => groups[index], there);
     }
 
-    /// <summary>From the group whose turn it is, else from the next that can take the file.</summary>
-    /// <param name="groupAt">Is asked only for groups that are tried.</param>
-    /// <param name="there">Filesystems that have the file already.</param>
+    /// <summary>Chooses from the next group in the rotation that can store the file.</summary>
+    /// <param name="groupAt">Returns a group's filesystems. Called only for groups that are tried.</param>
+    /// <param name="there">The filesystems that already hold the file.</param>
     internal static (ImmutableArray<FsId> Chosen, Refusal? Refusal) ChooseInTurn(
         PlacementRequest request,
         int count,
@@ -136,7 +136,7 @@ public static class Placement
         );
     }
 
-    /// <summary>Why there are too few nodes for new files at this moment; null: there are enough.</summary>
+    /// <summary>Returns a message if there are currently too few nodes for new files, otherwise null.</summary>
     public static string? Shortage(PlacementRequest request, IEnumerable<Candidate> candidates)
     {
         var groups = candidates
@@ -169,7 +169,7 @@ public static class Placement
         c.Writable && c.Usable > request.Size && !request.Excluded.Contains(c.Fs) && !request.Beside.Contains(c.Fs);
 
     /// <summary>
-    /// One after the other by chance weighted with room: never a node that has one, and where the policy wants it.
+    /// Picks filesystems one by one, on distinct nodes, by placement policy and then by the space's strategy.
     /// </summary>
     private static IEnumerable<FsId> Spread(List<Candidate> fitting, List<Candidate> there, PlacementRequest request)
     {
@@ -190,7 +190,7 @@ public static class Placement
     }
 
     /// <summary>
-    /// Near the policy's geotag, if that counts for the n-th replica, else away from those that are taken.
+    /// Scores a candidate for the n-th replica, by proximity to the policy's geotag or distance from the chosen ones.
     /// </summary>
     internal static int Merit(Candidate c, List<Candidate> taken, PlacementRequest request, int n) =>
         request.Policy.Kind switch
@@ -216,8 +216,8 @@ public static class Placement
     }
 
     /// <summary>
-    /// Why the loss of one node makes a file unreadable that has stripes on these filesystems; empty: it does not, or
-    /// the file has replicas.
+    /// Returns a warning if losing one node would make a file with stripes on these filesystems unreadable. Returns an
+    /// empty string otherwise, and for replicas.
     /// </summary>
     public static string Weakness(
         PlacementRequest request,
@@ -237,7 +237,7 @@ public static class Placement
     private static (ImmutableArray<FsId>, Refusal?) Refuse(Errno why, string text) => ([], new Refusal(why, text));
 }
 
-/// <summary>`default.2` before `default.10`.</summary>
+/// <summary>Orders group names numerically, so that <c>default.2</c> precedes <c>default.10</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupOrder : IComparer<string>
 {

@@ -2,27 +2,27 @@ using System.ComponentModel;
 
 namespace Eos.Scheduling;
 
-/// <summary>Where the replicas of a file stand to each other. Append only.</summary>
+/// <summary>Specifies how a file's replicas are placed relative to each other. Only add new values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum PlacementKind
 {
-    /// <summary>As far apart as it goes.</summary>
+    /// <summary>The replicas are as far apart as possible.</summary>
     Scattered = 1,
 
-    /// <summary>All but one near the geotag, one elsewhere.</summary>
+    /// <summary>One replica is away from the geotag, and all others are near it.</summary>
     Hybrid = 2,
 
-    /// <summary>All near the geotag.</summary>
+    /// <summary>All replicas are near the geotag.</summary>
     Gathered = 3,
 }
 
-/// <summary>EOS's placement policies: `scattered`, `hybrid:site1::rack2`, `gathered:site1`.</summary>
+/// <summary>An EOS placement policy: <c>scattered</c>, <c>hybrid:GEOTAG</c> or <c>gathered:GEOTAG</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlacementPolicy(PlacementKind Kind, string Geotag)
 {
     public static readonly PlacementPolicy Scattered = new(PlacementKind.Scattered, "");
 
-    /// <summary>Null: it is none.</summary>
+    /// <summary>Parses a placement policy. Returns null if the text is invalid.</summary>
     public static PlacementPolicy? Parse(string text)
     {
         if (text == "scattered")

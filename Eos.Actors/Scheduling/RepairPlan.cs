@@ -4,8 +4,8 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>A file that may need work, and where copies of it can go.</summary>
-/// <param name="Candidates">The filesystems of the file's groups.</param>
+/// <summary>The inputs for planning the repair of a file.</summary>
+/// <param name="Candidates">The filesystems of the file's groups, which may receive new copies.</param>
 internal sealed record RepairQuestion(
     FileHealth Health,
     ulong Size,
@@ -13,33 +13,33 @@ internal sealed record RepairQuestion(
     ulong Turn
 )
 {
-    /// <summary>A filesystem that the file has to leave.</summary>
+    /// <summary>The filesystem that the file must be moved off, if any.</summary>
     public FsId? Leaves { get; init; }
 
-    /// <summary>Filesystems that get no copy now: they have failed to, or still delete an earlier one.</summary>
+    /// <summary>The filesystems that must not get a copy now, because they failed or are still deleting one.</summary>
     public ImmutableArray<FsId> Excluded { get; init; } = [];
 }
 
-/// <summary>One step towards a file's layout.</summary>
+/// <summary>One step that brings a file closer to its layout.</summary>
 internal abstract record RepairStep
 {
-    /// <summary>Nothing is to be done, or filesystems that are away are waited for.</summary>
+    /// <summary>Does nothing, because no repair is needed or offline filesystems may still return.</summary>
     public sealed record None : RepairStep;
 
     public sealed record Copy(FsId Target, FsId? Replaces) : RepairStep;
 
-    /// <summary>The filesystem makes its own copy again.</summary>
+    /// <summary>Rebuilds a bad copy on the same filesystem.</summary>
     public sealed record Repair(FsId Fs) : RepairStep;
 
-    /// <summary>Only after all good copies were read whole.</summary>
+    /// <summary>Drops a copy, but only after all good copies have been read in full.</summary>
     public sealed record Drop(FsId Fs) : RepairStep;
 
     public sealed record Stuck(Refusal Why) : RepairStep;
 }
 
 /// <summary>
-/// What is done next for a file. No step lowers the number of its good copies below the layout, and a file that can't
-/// be made good keeps all that it has. Pure.
+/// Plans the next repair step for a file. No step reduces the good copies below the layout's count, and a file that
+/// can't be repaired keeps all its copies.
 /// </summary>
 internal static class RepairPlan
 {
@@ -51,7 +51,7 @@ internal static class RepairPlan
         if (health.Spare < 0)
             return Unreadable(q);
 
-        // a stripe that is there twice takes the place of a missing one
+        // A duplicate stripe is dropped first, because it occupies the slot of a missing one.
         var isWhole = health.Good.Length >= health.Layout.Stripes;
         if ((isWhole ? health.All.Except(health.Good) : health.Surplus).FirstOrDefault() is { } surplus)
             return new RepairStep.Drop(surplus.Fs);
@@ -61,8 +61,8 @@ internal static class RepairPlan
     }
 
     /// <summary>
-    /// The missing stripes that one of the sources computes in one pass, and their places. Empty: each target makes its
-    /// own, because it is unknown what is missing, or the only target is on a node with a source.
+    /// Returns the missing stripes that one source computes in a single pass, with their targets. If the missing
+    /// stripes are unknown or the only target shares a node with a source, returns none, so targets rebuild their own.
     /// </summary>
     public static List<(int Stripe, RepairStep.Copy Copy)> Rebuilds(RepairQuestion q)
     {
@@ -94,7 +94,7 @@ internal static class RepairPlan
         return q.Health.Good.Any(place => place.Node == node) ? [] : copies;
     }
 
-    /// <summary>Whether a move to that node leaves the file as safe against the loss of a node as it is.</summary>
+    /// <summary>Checks whether moving a copy to a node preserves the file's tolerance of node loss.</summary>
     public static bool KeepsSpread(FileHealth health, FilePlace from, string node)
     {
         var there = health.All.Count(place => place.Node == node && place != from);
@@ -102,7 +102,7 @@ internal static class RepairPlan
         return node == from.Node || there < allowed || there + 1 < health.All.Count(place => place.Node == from.Node);
     }
 
-    /// <summary>EIO for a file that is lost, ENETUNREACH for one whose filesystems may return.</summary>
+    /// <summary>Returns EIO for a lost file, or ENETUNREACH if its filesystems may come back online.</summary>
     public static Refusal WhyUnreadable(FileHealth health)
     {
         var kind = health.Layout.IsCoded ? "stripes" : "replicas";
@@ -121,7 +121,7 @@ internal static class RepairPlan
             yield return CopyFor(q, leaving);
     }
 
-    /// <summary>Copies that are damaged in different blocks still give the file together.</summary>
+    /// <summary>Plans for an unreadable file. Copies damaged in different blocks can still be combined.</summary>
     private static RepairStep Unreadable(RepairQuestion q)
     {
         var health = q.Health;
@@ -130,19 +130,19 @@ internal static class RepairPlan
         if (health.Layout.IsCoded ? health.Spare + damaged.Count < 0 : damaged.Count < 2)
             return stuck;
 
-        // Each try reads the same blocks. A second one helps only if the disk of the first has failed.
+        // Each attempt reads the same blocks, so a second one helps only if the first target's disk failed.
         var writable = damaged.Where(place => place.IsWritable).Take(2).ToList();
         if (writable.Find(place => CanRepair(q, place)) is { } copy)
             return new RepairStep.Repair(copy.Fs);
 
-        // A new stripe would take the place of a damaged one, whose intact blocks the file may need.
+        // A new stripe would replace a damaged one, whose intact blocks the file may still need.
         var needsNewReplica = writable.Count == 0 && !health.Layout.IsCoded && q.Excluded.IsEmpty;
         return needsNewReplica && CopyFor(q, null) is RepairStep.Copy elsewhere ? elsewhere : stuck;
     }
 
     private static bool CanRepair(RepairQuestion q, FilePlace bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);
 
-    /// <summary>A misplaced copy moves only to a node that has fewer.</summary>
+    /// <summary>Plans the move of a misplaced copy, but only to a node that has fewer copies.</summary>
     private static RepairStep Spread(RepairQuestion q)
     {
         var health = q.Health;
@@ -175,7 +175,7 @@ internal static class RepairPlan
         if (Placement.Choose(wanted, q.Candidates) is ([var target], null))
             return new RepairStep.Copy(target, replaced?.Fs);
 
-        // a server that is restarted will take it
+        // The failure is temporary if a node that is down could take the copy after it restarts.
         var later = q.Candidates.Select(candidate =>
             candidate with
             {

@@ -5,19 +5,19 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
-/// <summary>Whether a filesystem gives what it has.</summary>
+/// <summary>The availability of a filesystem.</summary>
 internal enum Presence
 {
     Online = 1,
 
-    /// <summary>It does not serve now, and is waited for.</summary>
+    /// <summary>The filesystem is offline, but is expected to return.</summary>
     Away = 2,
 
-    /// <summary>It was declared dead, or has been away for longer than the grace time.</summary>
+    /// <summary>The filesystem was declared dead, or has been offline for longer than the grace period.</summary>
     Dead = 3,
 }
 
-/// <summary>A filesystem that the namespace names for a file, and what is known of the copy there.</summary>
+/// <summary>A location of a file as recorded in the namespace, and the known state of the copy there.</summary>
 internal sealed record FilePlace(FsId Fs, Presence Presence)
 {
     public string Node { get; init; } = "";
@@ -28,44 +28,44 @@ internal sealed record FilePlace(FsId Fs, Presence Presence)
 
     public bool IsDraining { get; init; }
 
-    /// <summary>The used part of the filesystem, 0 to 1.</summary>
+    /// <summary>The used fraction of the filesystem, from 0 to 1.</summary>
     public double Filled { get; init; }
 
-    /// <summary>None also if nobody has looked.</summary>
+    /// <summary>The fault of the copy, which is also None if the copy has not been checked.</summary>
     public CopyFault Fault { get; init; }
 
-    /// <summary>Which stripe lies there; null: a replica, or nobody has looked.</summary>
+    /// <summary>The index of the stripe, or null for a replica or if the copy has not been checked.</summary>
     public int? Stripe { get; init; }
 
-    /// <summary>The copy is damaged, but some of its blocks may be intact.</summary>
+    /// <summary>Whether the copy is damaged but may have intact blocks.</summary>
     public bool IsPartlyReadable =>
         Fault is CopyFault.Stripe or CopyFault.DiskChecksum or CopyFault.DiskSize or CopyFault.BlockChecksum;
 }
 
-/// <summary>How a file is, the worst first.</summary>
+/// <summary>The health of a file, from worst to best.</summary>
 internal enum FileState
 {
-    /// <summary>Too few good copies exist to read it.</summary>
+    /// <summary>Too few good copies exist to read the file.</summary>
     Lost = 1,
 
-    /// <summary>It can be read again when filesystems return.</summary>
+    /// <summary>The file is unreadable until offline filesystems return.</summary>
     Offline = 2,
 
-    /// <summary>It can be read, and has fewer good copies online than its layout.</summary>
+    /// <summary>The file is readable, but has fewer good copies online than its layout requires.</summary>
     Degraded = 3,
 
-    /// <summary>It has all its copies, but too many on one node, and its group has disks on other nodes.</summary>
+    /// <summary>The file has all copies, but too many on one node although the group has other nodes.</summary>
     Crowded = 4,
 
-    /// <summary>It has all its copies, and further places.</summary>
+    /// <summary>The file has all its copies, and extra locations.</summary>
     Surplus = 5,
 
     Healthy = 6,
 }
 
-/// <summary>The places of a file, each in one of five kinds.</summary>
-/// <param name="Good">The copies to keep, the best first.</param>
-/// <param name="Surplus">Good copies beyond the layout, and stripes that are there twice.</param>
+/// <summary>The locations of a file, divided into five categories.</summary>
+/// <param name="Good">The copies to keep, best first.</param>
+/// <param name="Surplus">The good copies beyond the layout's count, and duplicate stripes.</param>
 internal sealed record FileHealth(
     LayoutId Layout,
     ImmutableArray<FilePlace> Good,
@@ -75,15 +75,15 @@ internal sealed record FileHealth(
     ImmutableArray<FilePlace> Dead
 )
 {
-    /// <summary>The file has no bytes, or has them on tape, and needs no place.</summary>
+    /// <summary>Whether the file needs no location, because it is empty or stored on tape.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>Filesystems, writable now or not, that would be a better place for <see cref="Misplaced"/>.</summary>
+    /// <summary>The filesystems, writable or not, that would be better for <see cref="Misplaced"/>.</summary>
     public ImmutableArray<FsId> BetterPlaces { get; init; } = [];
 
     public IEnumerable<FilePlace> All => [.. Good, .. Surplus, .. Bad, .. Away, .. Dead];
 
-    /// <summary>How many more copies can be lost; below 0 the file can't be read.</summary>
+    /// <summary>The number of further copies that may be lost. Negative if the file is unreadable.</summary>
     public int Spare => Good.Length - Layout.Needed;
 
     public FileState State
@@ -103,8 +103,8 @@ internal sealed record FileHealth(
     }
 
     /// <summary>
-    /// A good copy on a node that has more of them than the file should lose at once: two replicas, or more stripes
-    /// than parities. Null: there is none.
+    /// A good copy on a node that holds too many (several replicas, or more stripes than parities), or null if there is
+    /// none.
     /// </summary>
     public FilePlace? Misplaced =>
         Good.GroupBy(place => place.Node)
@@ -112,12 +112,12 @@ internal sealed record FileHealth(
             .MaxBy(node => node.Count())
             ?.Last();
 
-    /// <summary>Whether the copies are spread more evenly after a move between these nodes.</summary>
+    /// <summary>Checks whether a move between two nodes spreads the copies more evenly.</summary>
     public bool SpreadsBetter(string fromNode, string toNode) =>
         Good.Count(place => place.Node == toNode) + 1 < Good.Count(place => place.Node == fromNode);
 }
 
-/// <summary>The one rule that says which copies of a file count. Pure.</summary>
+/// <summary>Classifies the copies of a file. This is the only rule for which copies count as good.</summary>
 internal static class ReplicaHealth
 {
     public static FileHealth Judge(Content content, IReadOnlyCollection<FilePlace> places)
@@ -143,7 +143,7 @@ internal static class ReplicaHealth
         };
     }
 
-    /// <summary>Worth keeping: not on a disk that is drained, one on each node, writable, on an emptier disk.</summary>
+    /// <summary>Orders copies best first: not draining, one per node, writable, on emptier disks.</summary>
     private static List<FilePlace> BestFirst(IEnumerable<FilePlace> places) =>
         [
             .. places

@@ -8,18 +8,18 @@ using Eos.Workflows;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// What a client asks for when it opens a file, in the keys that EOS puts behind `?` (`eos.layout.nstripes=2`). Keys of
-/// others are left alone.
+/// The options that a client passes when it opens a file, as EOS query keys such as <c>eos.layout.nstripes=2</c>.
+/// Unrelated keys are ignored.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RequestOptions
 {
-    /// <summary>Nothing is asked for.</summary>
+    /// <summary>The options of a request that specifies nothing.</summary>
     public static readonly RequestOptions None = new();
 
     private const string Prefix = "eos.";
 
-    /// <summary>What is said of bytes that come: EOS's keys, and those of XRootD that mean the same.</summary>
+    /// <summary>The keys that describe uploaded content: those of EOS and their XRootD equivalents.</summary>
     private static readonly HashSet<string> OfContent =
     [
         "eos.checksum",
@@ -37,67 +37,67 @@ public sealed record RequestOptions
         ["eos.layout.blocksize"] = "blocksize",
     };
 
-    /// <summary>By the names that attributes have behind `forced.`: layout, nstripes, checksum, blocksize.</summary>
+    /// <summary>The requested layout settings, by name: layout, nstripes, checksum and blocksize.</summary>
     public ImmutableDictionary<string, string> Layout { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>Null: as the directory or the instance says.</summary>
+    /// <summary>The requested space, or null to use the directory's or the instance's.</summary>
     public string? Space { get; init; }
 
     public string? Group { get; init; }
 
     public PlacementPolicy? Placement { get; init; }
 
-    /// <summary>Bytes to reserve.</summary>
+    /// <summary>The space to reserve, in bytes.</summary>
     public ulong? Booking { get; init; }
 
-    /// <summary>Bytes that will come: the promise is kept or the upload fails.</summary>
+    /// <summary>The announced size of the upload, in bytes. The upload fails if its size differs.</summary>
     public ulong? TargetSize { get; init; }
 
-    /// <summary>What is replaced becomes a version, and so many stay; null: as the directory says.</summary>
+    /// <summary>The number of versions to keep on overwrite, or null to use the directory's setting.</summary>
     public int? Versions { get; init; }
 
-    /// <summary>Filesystems not to use.</summary>
+    /// <summary>The filesystems not to use.</summary>
     public ImmutableArray<FsId> Excluded { get; init; } = [];
 
     /// <summary>The only filesystem to read from.</summary>
     public FsId? Forced { get; init; }
 
-    /// <summary>The bytes must have this checksum; empty: any. Compared with the file's own type only.</summary>
+    /// <summary>The expected checksum, or empty for any. Compared only with the file's own checksum type.</summary>
     public string Checksum { get; init; } = "";
 
-    /// <summary>The type of <see cref="Checksum"/>; null: the file's.</summary>
+    /// <summary>The type of <see cref="Checksum"/>, or null for the file's type.</summary>
     public ChecksumType? ChecksumType { get; init; }
 
-    /// <summary>The modification time that the file gets; null: the moment of the upload.</summary>
+    /// <summary>The modification time to set, or null for the time of the upload.</summary>
     public Instant? Modified { get; init; }
 
-    /// <summary>MB/s at most; null: as space and directory say.</summary>
+    /// <summary>The max rate in MB/s, or null to use the policy of the space and the directory.</summary>
     public string? Bandwidth { get; init; }
 
-    /// <summary>EOS's word of how the file is written.</summary>
+    /// <summary>EOS's <c>iotype</c>, which sets how the file is written.</summary>
     public string? IoType { get; init; }
 
-    /// <summary>The workflow of the file's events; null: the default one.</summary>
+    /// <summary>The workflow for the file's events, or null for the default workflow.</summary>
     internal string? Workflow { get; init; }
 
-    /// <summary>The tape system brings back the bytes of the file that has the name.</summary>
+    /// <summary>Whether the tape system is restoring the contents of an existing file.</summary>
     internal bool IsInjection { get; init; }
 
-    /// <summary>Root's wish to pass by what directories and spaces say.</summary>
+    /// <summary>Whether to bypass directory and space policies, which only privileged callers may do.</summary>
     public bool NoForce { get; init; }
 
-    /// <summary>The checksum's type stays the client's.</summary>
+    /// <summary>Whether the client's checksum type overrides directory and space policies.</summary>
     public bool ChecksumNoForce { get; init; }
 
-    /// <summary>Whether a key is one of those that may ask for something here.</summary>
+    /// <summary>Checks whether a query key may be a request option.</summary>
     public static bool IsKey(string key) => key.StartsWith(Prefix, StringComparison.Ordinal) || OfContent.Contains(key);
 
-    /// <summary>As <see cref="Parse"/>, for who reads: what is said of bytes that come is left alone.</summary>
+    /// <summary>Parses the options of a read, ignoring the keys that describe uploaded content.</summary>
     public static (RequestOptions Options, Refusal? Refusal) ParseToRead(
         IEnumerable<KeyValuePair<string, string>> query
     ) => Parse(query.Where(pair => !OfContent.Contains(pair.Key)));
 
-    /// <summary>Refused with EINVAL: values that say nothing.</summary>
+    /// <summary>Parses the options in a query. Fails with EINVAL if a value is invalid.</summary>
     public static (RequestOptions Options, Refusal? Refusal) Parse(IEnumerable<KeyValuePair<string, string>> query)
     {
         var options = None;
@@ -160,11 +160,11 @@ public sealed record RequestOptions
             _ => options,
         };
 
-    /// <summary>Both keys may be there, with the same value.</summary>
+    /// <summary>Checks that the two checksum keys have the same value if both are present.</summary>
     private static bool Agree(string earlier, string value) =>
         earlier.Length == 0 || earlier.Equals(value, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Seconds since 1970, and behind a point up to nine digits of nanoseconds.</summary>
+    /// <summary>Parses Unix seconds with an optional fraction of up to nine digits.</summary>
     private static Instant? Time(string value)
     {
         var parts = value.Split('.');

@@ -3,12 +3,12 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// Whose turn it is to take a gateway's small uploads. Among many disks they would seldom meet and share a sync. So
-/// while they come thick, a turn lasts for a period. Thread-safe.
+/// Chooses the placement counter for a gateway's small uploads. Under high load, it stays constant for a period, so
+/// that uploads go to the same disks and share syncs. Thread-safe.
 /// </summary>
 internal sealed class SmallUploadTurns
 {
-    /// <summary>With fewer uploads in a period, hardly any waits for the sync of another.</summary>
+    /// <summary>The number of uploads per period that counts as high load. Fewer would rarely share a sync.</summary>
     private const int Many = 100;
 
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
@@ -18,7 +18,7 @@ internal sealed class SmallUploadTurns
     private int _count;
     private ulong? _kept;
 
-    /// <param name="turn">That of the request.</param>
+    /// <param name="turn">The request's own placement counter.</param>
     public ulong Take(ulong turn, Instant now)
     {
         lock (_lock)

@@ -1,21 +1,21 @@
 namespace Eos.Scheduling;
 
-/// <summary>How placement chooses among filesystems that spread a file equally well.</summary>
+/// <summary>Specifies how placement chooses among filesystems that spread a file equally well.</summary>
 internal enum Strategy
 {
-    /// <summary>By chance, weighted with free space.</summary>
+    /// <summary>Random, weighted by free space.</summary>
     Weighted = 0,
     RoundRobin = 1,
 
-    /// <summary>In turn, and the more free space one has the more often.</summary>
+    /// <summary>Round robin, weighted by free space.</summary>
     WeightedRoundRobin = 2,
     Random = 3,
 }
 
-/// <summary>The values of `space.scheduler.type`, and the draw that each stands for.</summary>
+/// <summary>Parses the values of <c>space.scheduler.type</c>, and implements each strategy.</summary>
 internal static class Strategies
 {
-    /// <summary>The golden ratio of 2^64: its multiples lie more evenly than chance would.</summary>
+    /// <summary>2^64 divided by the golden ratio. Its multiples are spread more evenly than random numbers.</summary>
     private const ulong EvenStep = 0x9e3779b97f4a7c15;
 
     private static readonly Dictionary<string, Strategy> ByName = new()
@@ -39,8 +39,8 @@ internal static class Strategies
 
     public static Strategy Parse(string text) => ByName.GetValueOrDefault(text);
 
-    /// <summary>The filesystem for the n-th copy of a file.</summary>
-    /// <param name="round">Grows by one each time that their group has its turn.</param>
+    /// <summary>Chooses the filesystem for the n-th copy of a file.</summary>
+    /// <param name="round">A counter that increases each time the candidates' group is used.</param>
     public static Candidate Choose(List<Candidate> from, ulong turn, ulong round, int n)
     {
         var lot = Lots.Mix(turn * 31 + (ulong)n);

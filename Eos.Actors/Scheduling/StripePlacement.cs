@@ -4,15 +4,14 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// Chooses where the stripes of a file go: each on another filesystem of one group, spread evenly over its nodes, and
-/// over places with different geotags as far as there are. Then the loss of a node costs as few stripes as it can.
+/// Places the stripes of a file on different filesystems of one group, spread evenly over nodes and, where possible,
+/// geotags, so that a node failure loses as few stripes as possible.
 /// </summary>
 internal static class StripePlacement
 {
-    /// <summary>The filesystems in the order of the stripes. ENOSPC when no group has room on so many.</summary>
-    /// <param name="groups">In the order in which they are tried; one where nodes hold few enough stripes is
-    ///     preferred.</param>
-    /// <param name="there">Filesystems that have stripes already.</param>
+    /// <summary>Returns the filesystems in stripe order. Fails with ENOSPC if no group has enough space.</summary>
+    /// <param name="groups">The groups in the order to try. One without overloaded nodes is preferred.</param>
+    /// <param name="there">The filesystems that already hold stripes.</param>
     public static (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
         PlacementRequest request,
         IEnumerable<IEnumerable<Candidate>> groups,
@@ -37,7 +36,7 @@ internal static class StripePlacement
         return ([.. best.Select(c => c.Fs)], null);
     }
 
-    /// <summary>The node with the most of them. Without any: no node, and 0.</summary>
+    /// <summary>Returns the node with the most stripes and their count, or "" and 0 if there are none.</summary>
     public static (string Node, int Stripes) MaxOnNode(IEnumerable<Candidate> stripes)
     {
         var max = stripes.CountBy(c => c.Node).MaxBy(node => node.Value);
@@ -45,8 +44,8 @@ internal static class StripePlacement
     }
 
     /// <summary>
-    /// One after the other: on a node that has the fewest, then where the policy wants it, then by chance weighted with
-    /// room.
+    /// Picks filesystems one by one: on a node with the fewest stripes, then by placement policy, then by the space's
+    /// strategy.
     /// </summary>
     private static List<Candidate> Spread(List<Candidate> fitting, List<Candidate> there, PlacementRequest request)
     {
@@ -63,7 +62,7 @@ internal static class StripePlacement
 
         int OnNode(Candidate c) => taken.Count(t => t.Node == c.Node);
 
-        // scattered: few stripes near, not only none, so that a site gets no more than its part
+        // For scattered placement, count all nearby stripes, so that no site gets more than its share.
         int Merit(Candidate c, int n) =>
             request.Policy.Kind == PlacementKind.Scattered
                 ? -taken.Sum(t => Geotags.Common(t.Geotag, c.Geotag))

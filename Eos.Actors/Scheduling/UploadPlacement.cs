@@ -4,16 +4,16 @@ using Eos.Kernel;
 namespace Eos.Scheduling;
 
 /// <summary>
-/// Places for an upload while servers may be down. It goes on with two replicas, or with one stripe more than it takes
-/// to read the file; the others are made later.
+/// Places an upload while nodes may be down. The upload proceeds with two replicas, or with one stripe more than is
+/// needed to read the file. The remaining copies are created later.
 /// </summary>
 internal static class UploadPlacement
 {
     /// <summary>
-    /// As <see cref="Placement.Choose"/>, but with fewer places if the others only lack because servers are down.
-    /// EAGAIN: too few are left. Drained nodes count as down, unless the upload needs them.
+    /// Works like <see cref="Placement.Choose"/>, but returns fewer filesystems if nodes are down. Fails with EAGAIN if
+    /// too few remain. Drained nodes count as down, unless the upload needs them.
     /// </summary>
-    /// <param name="unreachable">Filesystems that count as online, but have failed this upload.</param>
+    /// <param name="unreachable">The filesystems that appear online but have failed this upload.</param>
     public static (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
         PlacementRequest request,
         IReadOnlyCollection<Candidate> candidates,

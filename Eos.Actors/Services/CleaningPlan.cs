@@ -4,22 +4,22 @@ using Eos.Namespace;
 
 namespace Eos.Services;
 
-/// <summary>What the cleaner of the recycle bin does next.</summary>
+/// <summary>The next step of the recycle bin cleaner.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CleaningStep
 {
     Nothing = 0,
 
-    /// <summary>Look what is too old.</summary>
+    /// <summary>Count the expired entries.</summary>
     Count = 1,
 
-    /// <summary>Remove it.</summary>
+    /// <summary>Remove the expired entries.</summary>
     Remove = 2,
 }
 
 /// <summary>
-/// When the cleaner looked and removed, and whether the last look found something. Pure: a new master begins with a
-/// look.
+/// Schedules the recycle bin cleaner, from the times of its last scan and removal and whether that scan found anything.
+/// A new master starts with a scan.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CleaningPlan(Instant? Looked, Instant? Removed, bool Found)
@@ -31,8 +31,8 @@ public sealed record CleaningPlan(Instant? Looked, Instant? Removed, bool Found)
         : Looked is null || now - Looked >= policy.CollectInterval ? CleaningStep.Count
         : CleaningStep.Nothing;
 
-    /// <summary>A step is done.</summary>
-    /// <param name="found">Things that were found or removed.</param>
+    /// <summary>Returns the plan after a step has completed.</summary>
+    /// <param name="found">The number of entries that were found or removed.</param>
     public CleaningPlan After(CleaningStep step, ulong found, Instant now) =>
         step switch
         {

@@ -7,12 +7,12 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>Nodes whose clocks are not this one's, and how they differ, in words. Read on any thread.</summary>
+/// <summary>Lists the nodes whose clocks differ from this node's. May be read on any thread.</summary>
 public sealed class WrongClocks
 {
     private IReadOnlyList<KeyValuePair<string, string>> _now = [];
 
-    /// <summary>`clock of NODE`, and what is wrong with it.</summary>
+    /// <summary>The current problems, as pairs of <c>clock of NODE</c> and a description.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Now
     {
         get => Volatile.Read(ref _now);
@@ -21,8 +21,8 @@ public sealed class WrongClocks
 }
 
 /// <summary>
-/// Compares the clocks of all nodes with this one's, as their filesystems report them. A clock that goes wrong is told
-/// once in the log, and stays in <see cref="WrongClocks"/> until it is right. Path: `/user/clock-watch`.
+/// The actor <c>/user/clock-watch</c>, which compares this node's clock with the clocks in all filesystem reports. A
+/// wrong clock is logged once, and stays in <see cref="WrongClocks"/> until it is corrected.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClockWatch : ReceiveActor, IWithTimers
@@ -68,7 +68,7 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
                 .Select(node => KeyValuePair.Create($"clock of {node.Name}", node.ClockProblem!)),
         ];
 
-    /// <summary>The filesystems of one pulse all say the same of their clock.</summary>
+    /// <summary>Returns the filesystems to check: one per node heartbeat, since its reports share a clock.</summary>
     internal static IEnumerable<ViewState.Heard> WitnessesOf(ViewState view) =>
         view
             .Unusual.Concat(view.Index.ByPulse.Values.Select(filesystems => view.Filesystems[filesystems.Min]))

@@ -3,7 +3,7 @@ using Eos.Admin;
 
 namespace Eos.Services;
 
-/// <summary>When to compact. Pure.</summary>
+/// <summary>Decides when compaction runs.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CompactionRules
 {
@@ -22,13 +22,13 @@ public static class CompactionRules
                 Interval = TimeSpan.Zero,
             };
 
-    /// <summary>Whether a run begins now.</summary>
+    /// <summary>Returns the new state, and whether a compaction starts now.</summary>
     public static (CompactionState State, bool Begins) Tick(CompactionState s, TimeSpan now) =>
         s is { IsMaster: true, IsRunning: false, Due: { } due } && due <= now
             ? (s with { IsRunning = true, Trouble = "" }, true)
             : (s, false);
 
-    /// <param name="before">Bytes of all files that were compacted, and what became of them.</param>
+    /// <param name="before">The total size of the compacted files before compaction, in bytes.</param>
     public static CompactionState Ended(CompactionState s, ulong before, ulong after, string trouble, TimeSpan now) =>
         s with
         {

@@ -7,15 +7,15 @@ using Eos.Namespace;
 namespace Eos.Services;
 
 /// <summary>
-/// Some of the directories that have many events since their last snapshot, and where to look for more; empty: that was
-/// all.
+/// A page of directories that have many events since their last snapshot, and the cursor of the next page, which is
+/// empty after the last page.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LongJournals(ImmutableArray<DirectoryId> Directories, string Next);
 
 /// <summary>
-/// Tells every directory that has many events since its last snapshot, awake or asleep, to store its state, a few at a
-/// time. Stopping it breaks the walk off. Ends with <see cref="Walked"/> to its parent.
+/// Asks every directory with many events since its last snapshot, loaded or not, to save a snapshot, a few at a time.
+/// Sends <see cref="Walked"/> to its parent when done. Stopping the actor cancels the walk.
 /// </summary>
 internal sealed class CondenseWalk : ReceiveActor, IWithTimers
 {
@@ -48,9 +48,9 @@ internal sealed class CondenseWalk : ReceiveActor, IWithTimers
         });
     }
 
-    /// <param name="Told">Directories that were told.</param>
-    /// <param name="Lost">Those of them that have not answered in time.</param>
-    /// <param name="Trouble">Empty: all were found.</param>
+    /// <param name="Told">The number of directories that were sent a request.</param>
+    /// <param name="Lost">The number of requests that timed out.</param>
+    /// <param name="Trouble">The error, or empty if all directories were found.</param>
     internal sealed record Walked(ulong Told, ulong Lost, string Trouble);
 
     public ITimerScheduler Timers { get; set; } = null!;

@@ -37,7 +37,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         _key = DeletionRows.ClockKey(host, node.Name);
 
         Receive<ViewProtocol.Published>(published => _view = published.View);
-        Receive<InstanceProtocol.Published>(_ => ReadRows()); // a release counts without waiting for a poll
+        Receive<InstanceProtocol.Published>(_ => ReadRows()); // Pick up a lifted pause without polling.
         Receive<Poll>(_ => ReadRows());
         Receive<Status.Failure>(_ => _isAsking = false);
         Receive<InstanceProtocol.IReply>(reply =>
@@ -52,7 +52,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
 
     public static Props Props(ServiceParts node) => Akka.Actor.Props.Create(() => new DeletionWatch(node));
 
-    /// <summary>A node that is online and whose clock differs from this node's. Empty: there is none.</summary>
+    /// <summary>Returns an online node whose clock differs from this node's, or "" if there is none.</summary>
     internal static string FindDifferentClock(ViewState view, Instant now, TimeSpan offlineAfter, TimeSpan maxError) =>
         ClockWatch
             .WitnessesOf(view)
@@ -67,7 +67,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         Timers.StartPeriodicTimer(nameof(Poll), new Poll(), TimeSpan.Zero, _settings.Tick);
     }
 
-    /// <summary>One request at a time, so that no answer is older than this node's last write.</summary>
+    /// <summary>Requests the rows, one request at a time, so no response predates this node's last write.</summary>
     private void ReadRows()
     {
         if (_isAsking)
@@ -77,9 +77,9 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Each restore advances the log, and so all tokens, by a fixed gap, whatever the format of the backup.
+    /// Counts the restores. Each one advances the log, and so all tokens, by a fixed gap in any backup format.
     /// </summary>
-    /// <returns>Null: the node has no session yet.</returns>
+    /// <returns>The count, or null if the node has no session yet.</returns>
     private ulong? CountRestores()
     {
         if (_node.Rows is null)

@@ -7,9 +7,9 @@ using Eos.Operations;
 namespace Eos.Services;
 
 /// <summary>
-/// Asks an endpoint by HTTP how it is (`/health`). What answers and is no node of ours is online, and no master.
+/// Checks an endpoint by requesting <c>/health</c>. A responding non-Eos server is online and not master.
 /// </summary>
-/// <param name="patience">One that has not answered in this time is offline.</param>
+/// <param name="patience">The timeout after which the endpoint counts as offline.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EndpointProbe(TimeSpan patience) : IDisposable
 {

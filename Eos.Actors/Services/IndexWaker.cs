@@ -9,30 +9,29 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// A service of the master: wakes directories that an index says have something to do, so that a node's death or a full
-/// memory delays it and does not spoil it. Looks at one page of the index at a time; those that are awake take no
-/// notice.
+/// A master service that wakes the directories that an index lists as having pending work, so that a node failure or
+/// full memory only delays that work. It reads one index page at a time. Loaded directories ignore the wake-up.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IndexWaker : ReceiveActor, IWithTimers
 {
-    /// <summary>Directories that owe others a report of their tree, or something of their outbox.</summary>
+    /// <summary>The name of the waker for directories with unsent tree totals or outbox messages.</summary>
     public const string Reports = "due-reports";
 
-    /// <summary>Directories with replicas that are not deleted yet.</summary>
+    /// <summary>The name of the waker for directories with replicas that are not deleted yet.</summary>
     public const string Deletions = "due-deletions";
 
-    /// <summary>Rows looked at at a time.</summary>
+    /// <summary>The number of rows read at a time.</summary>
     private const int PageSize = 1000;
 
-    /// <summary>Between the pages of one pass: about what their directories take to wake.</summary>
+    /// <summary>The pause between pages, which is about the time that a page's directories take to load.</summary>
     private static readonly TimeSpan PagePause = TimeSpan.FromMilliseconds(500);
 
     private readonly TimeSpan _interval;
     private ReadOnlyMemory<byte> _after;
 
-    /// <param name="directories">The shard region.</param>
-    /// <param name="directoryOf">The directory that a row of the index is about.</param>
+    /// <param name="directories">Returns the shard region of the directories.</param>
+    /// <param name="directoryOf">Returns the directory that an index row refers to.</param>
     public IndexWaker(
         KvClient client,
         Func<IActorRef> directories,

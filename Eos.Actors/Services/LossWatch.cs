@@ -7,9 +7,9 @@ using static Akka.Cluster.ClusterEvent;
 namespace Eos.Services;
 
 /// <summary>
-/// Tells the gateway when a node leaves the cluster. What its directories were asked is lost with it; by then the
-/// shard region knows that they have to be found again, and holds what is asked until they are. The view hears of every
-/// node that leaves or can't be reached: nobody is sent there any more.
+/// Notifies the gateway when a node leaves the cluster, because requests to that node's directories are lost. By then
+/// the shard region buffers new requests until the directories are located again. Also reports removed and unreachable
+/// nodes to the view, so that no client is sent to them.
 /// </summary>
 internal sealed class LossWatch : ReceiveActor
 {
@@ -19,7 +19,7 @@ internal sealed class LossWatch : ReceiveActor
 
     public LossWatch(IActorRef gateway, IActorRef views)
     {
-        // It has handed over its shards, and may be their coordinator: the next one answers only after half a second.
+        // A leaving node has handed off its shards. If it was the coordinator, its successor needs 0.5 s to respond.
         Receive<MemberLeft>(_ => gateway.Tell(new GatewaySignals.NodeGone()));
         Receive<MemberRemoved>(e =>
         {

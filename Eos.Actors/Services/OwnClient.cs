@@ -6,7 +6,7 @@ namespace Eos.Services;
 
 internal static class OwnClient
 {
-    /// <summary>A client of root at this node's gateway, which may start later. It waits as long as it takes.</summary>
+    /// <summary>Creates a root client, without a timeout, for the local gateway, which may start later.</summary>
     public static EosClient Connect(ActorSystem system, string app)
     {
         var gateway = system.ActorSelection(GatewayProtocol.Path);

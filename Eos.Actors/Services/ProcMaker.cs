@@ -10,8 +10,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// A service of the master: makes the directories below `/eos/INSTANCE/proc` that every instance has, one after the
-/// other, by this node's gateway. What is there stays as it is. An order that is lost is given again.
+/// A master service that creates the standard directories below <c>/eos/INSTANCE/proc</c>, one at a time, through the
+/// local gateway. Existing directories are left unchanged. Lost requests are retried.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProcMaker : ReceiveActor, IWithTimers
@@ -29,7 +29,7 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
     private readonly Queue<(string Path, uint Mode)> _toMake;
     private OpId _asked;
 
-    /// <param name="mayAct">Whether the session of this node holds, asked before each order.</param>
+    /// <param name="mayAct">Checks before each request that this node's session is still valid.</param>
     public ProcMaker(string instance, Func<bool> mayAct, TimeSpan interval)
     {
         (_mayAct, _interval, _toMake, _asked) = (mayAct, interval, new(Directories(instance)), _ops.Next());
@@ -43,7 +43,7 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
     public static Props Props(string instance, Func<bool> mayAct, TimeSpan interval) =>
         Akka.Actor.Props.Create(() => new ProcMaker(instance, mayAct, interval));
 
-    /// <summary>Those of EOS, each after the one above it; with their permission bits. They are root's.</summary>
+    /// <summary>Returns EOS's root-owned proc directories with their modes, parents first.</summary>
     public static ImmutableArray<(string Path, uint Mode)> Directories(string instance)
     {
         var proc = $"/eos/{instance}/proc";
@@ -87,7 +87,7 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
     {
         _asked = _ops.Next();
         if (answer is not (Done or Refused))
-            return; // again, when the time comes
+            return; // Retried at the next tick.
         if (answer is Refused refused)
             Context.GetLogger().Warning("{0} can't be made: {1}", _toMake.Peek().Path, refused.Text);
         _toMake.Dequeue();

@@ -11,8 +11,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// A service of the master: has the recycle bin emptied of what is too old, at the intervals of `recycle config`. The
-/// work is a request to this node's gateway, which may take any time; an order that is lost is given again.
+/// A master service that purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>.
+/// Each purge is a request to the local gateway with no time limit. Lost requests are retried.
 /// </summary>
 [Obsolete("The master runs this work by itself; see `eos service ls`.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -29,7 +29,7 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
     private InstanceState? _instance;
     private (OpId Op, CleaningStep Step)? _asked;
 
-    /// <param name="mayAct">Whether the session of this node holds, asked before each order.</param>
+    /// <param name="mayAct">Checks before each request that this node's session is still valid.</param>
     public RecycleCleaner(IActorRef instance, Func<bool> mayAct, IClock clock, TimeSpan interval)
     {
         _mayAct = mayAct;
@@ -49,7 +49,7 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Timers.StartPeriodicTimer("look", new Look(), _interval);
 
-    /// <summary>An order without an answer is repeated under its own number.</summary>
+    /// <summary>Sends the next request, or resends an unanswered one with the same operation id.</summary>
     private void Go()
     {
         if (_instance is null || !_mayAct())

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>How endpoints of routes are looked after: `eos.routes` in eos.reference.conf.</summary>
+/// <summary>The settings for probing route endpoints: <c>eos.routes</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RouteSettings
 {
@@ -21,12 +21,12 @@ public sealed record RouteSettings
     public static RouteSettings From(Settings s) =>
         new(s.Duration("poll-interval"), s.Duration("probe-timeout"), s.Int("max-probes"));
 
-    /// <summary>Between two questions to one endpoint.</summary>
+    /// <summary>The time between two probes of one endpoint.</summary>
     public TimeSpan PollInterval { get; }
 
-    /// <summary>An endpoint that has not answered in this time is offline.</summary>
+    /// <summary>The time after which an unresponsive endpoint is considered offline.</summary>
     public TimeSpan ProbeTimeout { get; }
 
-    /// <summary>So many are asked at the same time.</summary>
+    /// <summary>The max number of concurrent probes.</summary>
     public int MostProbes { get; }
 }

@@ -7,9 +7,8 @@ using Eos.Operations;
 namespace Eos.Services;
 
 /// <summary>
-/// Looks after the endpoints of routes: asks each of them again and again, a few at a time, and tells what it knows on
-/// the event stream of its node (<see cref="EndpointStandings"/>). An endpoint that is slow holds up no other. Path:
-/// `/user/route-watch`.
+/// Probes the route endpoints periodically, a few at a time, and publishes <see cref="EndpointStandings"/> on the
+/// node's event stream. A slow endpoint does not delay the others. Path: <c>/user/route-watch</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RouteWatch : ReceiveActor, IWithTimers
@@ -34,7 +33,7 @@ public sealed class RouteWatch : ReceiveActor, IWithTimers
         );
         Receive<Poll>(_ =>
         {
-            Tell(); // a gateway that has restarted has heard nothing yet
+            Tell(); // A restarted gateway does not have the status yet.
             if (_waiting.Count == 0)
                 Ask(_routed.Where(e => !_asked.Contains(e)));
         });

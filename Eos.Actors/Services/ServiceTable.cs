@@ -12,10 +12,10 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Services;
 
-/// <summary>What services of one node work with.</summary>
-/// <param name="Place">`host:port` of the node.</param>
-/// <param name="Directories">Where messages for directories go.</param>
-/// <param name="Instance">Tells the configuration.</param>
+/// <summary>The dependencies of a node's services.</summary>
+/// <param name="Place">The node's <c>host:port</c>.</param>
+/// <param name="Directories">Routes messages to directories.</param>
+/// <param name="Instance">Publishes the configuration.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ServiceParts(
     ActorSystem System,
@@ -25,13 +25,13 @@ public sealed record ServiceParts(
     IClock Clock
 )
 {
-    /// <summary>Where the living nodes of the cluster are, this one too.</summary>
+    /// <summary>Returns the addresses of the live cluster nodes, including this one.</summary>
     public Func<ImmutableArray<Address>> Nodes { get; init; } = () => [];
 
-    /// <summary>Directories of this node that are awake.</summary>
+    /// <summary>The directories that are loaded on this node.</summary>
     public AwakeDirectories Awake { get; init; } = new();
 
-    /// <summary>This node's view of filesystems; nobody where it has none.</summary>
+    /// <summary>A local actor, or <c>Nobody</c> if this node does not run it.</summary>
     public IActorRef Views { get; init; } = ActorRefs.Nobody;
 
     /// <inheritdoc cref="Views"/>
@@ -40,44 +40,42 @@ public sealed record ServiceParts(
     /// <inheritdoc cref="Views"/>
     public IActorRef Master { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>The instance has no master: this node does what is the master's.</summary>
+    /// <summary>Whether the instance elects no master, so that this node does the master's work.</summary>
     public bool LeadsAlone { get; init; }
 
-    /// <summary>Where rows of indexes are read; null: the instance keeps none.</summary>
+    /// <summary>The client for reading indexes, or null if the instance has none.</summary>
     public KvClient? Rows { get; init; }
 
-    /// <summary>Whether this node still answers for what it has.</summary>
+    /// <summary>Checks whether this node's session is still valid.</summary>
     public Func<bool> Holds { get; init; } = () => true;
 
     /// <summary>Nodes whose clocks are wrong.</summary>
     public WrongClocks Clocks { get; init; } = new();
 
-    /// <summary>As <see cref="UpkeepParts"/> has it.</summary>
+    /// <summary>Compacts this node's metadata files; see <see cref="UpkeepParts"/>.</summary>
     public Action<Action<ulong, ulong, string>>? Compact { get; init; }
 
-    /// <summary>What the node is called; may be empty.</summary>
+    /// <summary>The node name, which may be empty.</summary>
     internal string Name { get; init; } = "";
 
-    /// <summary>How the instance is, as this node has last seen it.</summary>
+    /// <summary>The latest instance health seen by this node.</summary>
     internal LastHealth Health { get; init; } = new();
 
-    /// <summary>Runs the actions of workflows; null: this node runs none.</summary>
+    /// <summary>Runs workflow actions. Null if this node runs none.</summary>
     internal Workflows.WorkflowRunner? Workflows { get; init; }
 
     internal Settings Section(string path) => new(System.Settings.Config, path);
 }
 
-/// <summary>A service of a node: the name of its actor below `/user`, and its props.</summary>
+/// <summary>A node service: its actor name below <c>/user</c> and its props.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeService(string Name, Props Props);
 
-/// <summary>
-/// Everything that runs by itself. A new service is its plan, its settings, and one row here.
-/// </summary>
+/// <summary>Lists all background services. Register a new service in this class.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceTable
 {
-    /// <summary>What runs where the master is, under the token of its lease.</summary>
+    /// <summary>Returns the services that run on the master, under its fencing token.</summary>
     public static ImmutableArray<MasterProtocol.Service> OnMaster(ServiceParts parts, GatewaySettings settings) =>
         [
             new(SweepOrders.Name, token => SweepOrders.Props(parts.Views, token, parts.Holds)),
@@ -94,11 +92,11 @@ public static class ServiceTable
             .. parts.Rows is { } rows ? OnMasterWith(rows, parts) : [],
         ];
 
-    /// <summary>What runs on each node.</summary>
+    /// <summary>Returns the services that run on every node.</summary>
     public static ImmutableArray<NodeService> OnNode(ServiceParts parts) =>
         [new(UpkeepProtocol.Name, UpkeepActor.Props(UpkeepOf(parts)))];
 
-    /// <summary>What runs beside each gateway.</summary>
+    /// <summary>Returns the services that run on every gateway.</summary>
     public static ImmutableArray<NodeService> OnGateway(ServiceParts parts) =>
         [
             new(DeletionWatch.Name, DeletionWatch.Props(parts)),
@@ -124,7 +122,7 @@ public static class ServiceTable
             new(Namespace.TapeNotice.Relay, TapeNoticeRelay.Props(parts.Gateway)),
         ];
 
-    /// <summary>The services that go through files, in the order in which they are started.</summary>
+    /// <summary>Returns the services that process files, in start order.</summary>
     private static IEnumerable<IService> Jobs(ServiceParts parts, GatewaySettings settings)
     {
         yield return new RecycleService(settings.RecycleInterval, parts.Clock);
@@ -134,7 +132,7 @@ public static class ServiceTable
             yield return service;
     }
 
-    /// <summary>Those of them that need the indexes.</summary>
+    /// <summary>Returns the file services that need the indexes.</summary>
     internal static IService[] OfFiles(TimeSpan incompleteInterval) =>
         [
             new RepairService(incompleteInterval),
@@ -159,7 +157,7 @@ public static class ServiceTable
         return new(RunnerProtocol.Name, token => JobRunner.Props(runner, token));
     }
 
-    /// <summary>What reads the rows of indexes.</summary>
+    /// <summary>Returns the master services that read indexes.</summary>
     private static MasterProtocol.Service[] OnMasterWith(KvClient rows, ServiceParts parts)
     {
         var wake = WakeSettings.From(parts.Section("eos.namespace"));
@@ -189,7 +187,7 @@ public static class ServiceTable
         );
     }
 
-    /// <summary>By their journals in the group; null: it does not answer.</summary>
+    /// <summary>Finds directories with long journals. Returns null if the metadata store does not respond.</summary>
     private static async Task<LongJournals?> LongJournalsOf(KvClient client, UpkeepSettings settings, string after) =>
         await client
             .LookAsync(

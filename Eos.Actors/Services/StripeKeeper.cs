@@ -13,9 +13,9 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// A service of the master: has the missing stripes of files made. Which files lack some stands in an index that
-/// changes with the files themselves, so that no order is lost. Each is asked for by this node's gateway as `file
-/// adjustreplica`, again and again until the index has the file no more, at intervals that grow.
+/// A master service that rebuilds missing stripes. Incomplete files are listed in an index that is updated together
+/// with the files, so none is missed. For each one it sends <c>file adjustreplica</c> to the local gateway, and retries
+/// with backoff until the file leaves the index.
 /// </summary>
 [Obsolete("The master runs this work by itself; see `eos service ls`.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -23,7 +23,6 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
 {
     public const string Name = "stripe-keeper";
 
-    /// <summary>Files that are looked at at a time.</summary>
     private const int PageSize = 100;
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
@@ -38,7 +37,7 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
     private readonly HashSet<FileId> _seen = [];
     private ReadOnlyMemory<byte> _after;
 
-    /// <param name="mayAct">Whether the session of this node holds, asked before each order.</param>
+    /// <param name="mayAct">Checks before each request that this node's session is still valid.</param>
     public StripeKeeper(KvClient client, Func<bool> mayAct, IClock clock, TimeSpan interval)
     {
         _client = client;
@@ -96,7 +95,7 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
         _gateway.Tell(new AdjustReplicas(head, $"fxid:{file}", KeepsAll: false), Self);
     }
 
-    /// <summary>The index has been read to its end: files that were not in it have all their stripes.</summary>
+    /// <summary>Forgets the files that were absent from a full index scan, since they have all their stripes.</summary>
     private void ForgetWhole()
     {
         foreach (var file in _asked.Keys.Where(file => !_seen.Contains(file)).ToList())

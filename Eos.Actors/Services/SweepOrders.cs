@@ -6,15 +6,15 @@ using Eos.Views;
 namespace Eos.Services;
 
 /// <summary>
-/// A service of the master: orders each filesystem that has started to look for what its earlier runs left. An order is
-/// repeated with every view until the filesystem's report says that it came, so a lost one costs time only.
+/// A master service that orders each newly started filesystem to sweep for files left by earlier runs. The order is
+/// resent with every view until the filesystem's report acknowledges it, so a lost one only causes a delay.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SweepOrders : ReceiveActor
 {
     public const string Name = "sweep-orders";
 
-    /// <param name="mayAct">Whether the session of this node holds, asked before each order.</param>
+    /// <param name="mayAct">Checks before each order that this node's session is still valid.</param>
     public SweepOrders(IActorRef views, ulong token, Func<bool> mayAct)
     {
         Receive<ViewProtocol.Published>(published =>

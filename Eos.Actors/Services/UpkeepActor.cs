@@ -11,16 +11,16 @@ using static Eos.Admin.UpkeepProtocol;
 
 namespace Eos.Services;
 
-/// <summary>What the upkeep of a node is given.</summary>
-/// <param name="Place">`host:port` of the node.</param>
-/// <param name="Nodes">Where the living nodes of the cluster are, this one too.</param>
-/// <param name="Master">This node's master actor; nobody where it has none.</param>
-/// <param name="LeadsAlone">The instance has no master: this node does what is the master's.</param>
-/// <param name="FindLong">Directories that have many events since their last snapshot, behind that place; null:
-///     they can't be found now.</param>
-/// <param name="Directories">Where messages for directories go.</param>
-/// <param name="Compact">Compacts the files of this node's member of the group and tells, on any thread, how many
-///     bytes they had and have, and what was wrong; null: there is no member here.</param>
+/// <param name="Place">The node's <c>host:port</c>.</param>
+/// <param name="Nodes">Returns the addresses of the live cluster nodes, including this one.</param>
+/// <param name="Master">This node's master actor, or <c>Nobody</c>.</param>
+/// <param name="LeadsAlone">Whether the instance elects no master, so this node does that work.</param>
+/// <param name="FindLong">Lists directories with long journals after a cursor; null on failure.</param>
+/// <param name="Directories">Routes messages to directories.</param>
+/// <param name="Compact">
+/// Compacts this node's metadata files and calls back, on any thread, with the bytes before and after and any error.
+/// Null without the qdb role.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpkeepParts(
     string Place,
@@ -34,7 +34,7 @@ public sealed record UpkeepParts(
     IClock Clock
 );
 
-/// <summary>Leads the compaction where the master is, and does what concerns this node. Path: `/user/upkeep`.</summary>
+/// <summary>Leads compaction on the master and runs local maintenance. Path: <c>/user/upkeep</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UpkeepActor : ReceiveActor, IWithTimers
 {
@@ -104,8 +104,8 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
     private void Tell() => Sender.Tell(new UpkeepProtocol.Status(_parts.Place, _state.IsMaster, _state.Text(Now)));
 
     /// <summary>
-    /// First the directories, whose events lie with every member; then the members, one after the other, so that the
-    /// others serve meanwhile.
+    /// Starts compaction if due. Directories snapshot first, as every member stores their events. The members then
+    /// compact one at a time, so that the others keep serving.
     /// </summary>
     private void Begin()
     {
@@ -136,7 +136,7 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer("step", new Settled(), _parts.Settings.Settle);
     }
 
-    /// <summary>No further directory and no further node; a node that is at it comes to its end.</summary>
+    /// <summary>Cancels compaction. A node that is already compacting is allowed to finish.</summary>
     private void BreakOff()
     {
         if (!_state.IsRunning)

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>Settings of compaction: `eos.upkeep` in eos.reference.conf.</summary>
+/// <summary>The compaction settings: <c>eos.upkeep</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpkeepSettings
 {
@@ -31,18 +31,18 @@ public sealed record UpkeepSettings
             s.Duration("timeout")
         );
 
-    /// <summary>A directory with so many events since its last snapshot is condensed.</summary>
+    /// <summary>The number of events since its last snapshot at which a directory takes a new one.</summary>
     public long MinEvents { get; }
 
-    /// <summary>So many directories are told at a time.</summary>
+    /// <summary>The max number of concurrent snapshot requests.</summary>
     public int MostAtOnce { get; }
 
-    /// <summary>Directories that have not answered in this time are left out.</summary>
+    /// <summary>The timeout after which an unresponsive directory is skipped.</summary>
     public TimeSpan Patience { get; }
 
-    /// <summary>For so long directories store their states before the files are compacted.</summary>
+    /// <summary>The time allowed for directories to store their snapshots before the files are compacted.</summary>
     public TimeSpan Settle { get; }
 
-    /// <summary>A node that has not compacted its files in this time is given up.</summary>
+    /// <summary>The timeout for one node to compact its files.</summary>
     public TimeSpan NodeTimeout { get; }
 }

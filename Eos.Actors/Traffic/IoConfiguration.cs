@@ -4,12 +4,12 @@ using Eos.Instance;
 
 namespace Eos.Traffic;
 
-/// <summary>What administrators have said by `io enable` and `io shaping`.</summary>
+/// <summary>The settings made with <c>io enable</c> and <c>io shaping</c>.</summary>
 internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> keys)
 {
     public const string Section = "io";
 
-    /// <summary>Keys of switches, and the beginnings of others.</summary>
+    /// <summary>The configuration keys and key prefixes.</summary>
     public const string Statistics = "stat",
         Reports = "report",
         Popular = "popularity",
@@ -34,7 +34,7 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
                 pair => ShapingPolicy.Parse(pair.Value)
             );
 
-    /// <summary>The policies without what is switched off.</summary>
+    /// <summary>The effective policies, without disabled limits and reservations.</summary>
     public ImmutableDictionary<TrafficKey, ShapingPolicy> InForce =>
         IsOn(Shaping) ? Policies.ToImmutableDictionary(pair => pair.Key, pair => InForceOf(pair.Value)) : [];
 
@@ -60,12 +60,12 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
             .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
 }
 
-/// <summary>How applications without a reservation give way to one that has.</summary>
-/// <param name="LeastRate">What they keep at a node, in bytes a second.</param>
-/// <param name="LeastPressure">With less, an application that gets less than is reserved wants no more.</param>
+/// <summary>The thresholds for throttling unreserved applications in favor of one with a reservation.</summary>
+/// <param name="LeastRate">The min rate left to unreserved applications per node, in bytes per second.</param>
+/// <param name="LeastPressure">The I/O pressure below which a reserved application is assumed to need no more.</param>
 internal readonly record struct Yielding(double LeastRate, double LeastPressure);
 
-/// <summary>Bytes a second for one user, group or application in the whole instance; 0: no such rule.</summary>
+/// <summary>Instance-wide rates for one user, group or application, in bytes per second. 0 means not set.</summary>
 internal sealed record ShapingPolicy(
     ulong ReadLimit,
     ulong WriteLimit,
@@ -82,7 +82,7 @@ internal sealed record ShapingPolicy(
 
     public string Write() => $"{ReadLimit},{WriteLimit},{ReadReserve},{WriteReserve},{(IsOn ? "on" : "off")}";
 
-    /// <summary>What can't be read limits nobody.</summary>
+    /// <summary>Parses a policy. Malformed values impose no limit.</summary>
     public static ShapingPolicy Parse(string text)
     {
         return text.Split(',') is [var a, var b, var c, var d, var state]

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Eos.Traffic;
 
-/// <summary>What `io stat` counts. Append only: nodes send and store the values in this order.</summary>
+/// <summary>The counters of <c>io stat</c>. Append only: nodes send and store the values in this order.</summary>
 internal enum IoCounter
 {
     BytesRead,
@@ -16,7 +16,7 @@ internal enum IoCounter
     SeekedFarBack,
     BytesDeleted,
 
-    /// <summary>Milliseconds.</summary>
+    /// <summary>The read time, in milliseconds.</summary>
     ReadTime,
     WriteTime,
     FilesDeleted,
@@ -28,7 +28,7 @@ internal struct IoCounts
 {
     public const int Count = (int)IoCounter.FilesDeleted + 1;
 
-    /// <summary>As EOS calls them.</summary>
+    /// <summary>The counter names that EOS uses.</summary>
     public static readonly string[] Names =
     [
         "bytes_read",
@@ -52,7 +52,7 @@ internal struct IoCounts
 
     public void Add(IoCounter counter, long value) => this[(int)counter] += value;
 
-    /// <param name="times">-1 subtracts.</param>
+    /// <param name="times">The multiplier; -1 subtracts.</param>
     public void Add(in IoCounts other, int times = 1)
     {
         for (var i = 0; i < Count; i++)
@@ -60,7 +60,7 @@ internal struct IoCounts
     }
 }
 
-/// <summary>How many calls there were, and of which sizes.</summary>
+/// <summary>The count and size statistics of I/O calls.</summary>
 internal record struct CallSizes(long Count, long Sum, long Least, long Max, double Squares)
 {
     public readonly double Sigma =>

@@ -4,12 +4,12 @@ using Eos.Kernel;
 namespace Eos.Traffic;
 
 /// <summary>
-/// The counts of one node over time: by the second for five minutes, by the minute for an hour, by the quarter of an
-/// hour for a day, and in all.
+/// One node's I/O counters over time: per second for five minutes, per minute for an hour, per 15 minutes for a day,
+/// and in total.
 /// </summary>
 internal sealed class IoLedger
 {
-    /// <summary>Clients name their applications: further keys are counted as <see cref="Other"/>.</summary>
+    /// <summary>The max key count, as clients choose app names. The rest count as <see cref="Other"/>.</summary>
     private const int MaxKeys = 20_000;
     private const string Other = "other";
 
@@ -32,7 +32,7 @@ internal sealed class IoLedger
     public void AddToTotal(TrafficKey key, in IoCounts counts) =>
         CollectionsMarshal.GetValueRefOrAddDefault(_totals, key, out _).Add(counts);
 
-    /// <summary>The counts of one kind of keys in so many seconds, which ended so many ago.</summary>
+    /// <summary>Sums one key kind over a window of <c>seconds</c> that ended <c>ago</c> seconds ago.</summary>
     public Dictionary<string, IoCounts> Sum(string kind, Instant now, long seconds, long ago = 0)
     {
         var scale = _scales.FirstOrDefault(scale => scale.Length >= seconds + ago) ?? _scales[^1];
@@ -44,8 +44,8 @@ internal sealed class IoLedger
         return sums;
     }
 
-    /// <param name="Step">Seconds of a bin.</param>
-    /// <param name="Length">Seconds that are kept.</param>
+    /// <param name="Step">The bin width, in seconds.</param>
+    /// <param name="Length">The retention, in seconds.</param>
     private sealed record Scale(int Step, int Length)
     {
         private Dictionary<TrafficKey, IoCounts>? _newest;
@@ -53,7 +53,7 @@ internal sealed class IoLedger
 
         public Queue<(long Start, Dictionary<TrafficKey, IoCounts> Counts)> Bins { get; } = new();
 
-        /// <summary>The newest one also after the clock was set back.</summary>
+        /// <summary>Returns the bin for a time, or the newest bin if the clock was set back.</summary>
         public Dictionary<TrafficKey, IoCounts> BinAt(long second)
         {
             if (_newest is not null && second < _newestStart + Step)

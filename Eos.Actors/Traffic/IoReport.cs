@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Traffic;
 
-/// <summary>What a client has done with one file, from its open to its close.</summary>
+/// <summary>A client's I/O statistics for one file, from open to close.</summary>
 internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Closed, IoCounts Counts)
 {
     public CallSizes Reads { get; init; }
@@ -13,7 +13,7 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
     public CallSizes Ranges { get; init; }
     public CallSizes RangesOfVector { get; init; }
 
-    /// <summary>How many went forward and back, and how many of those far.</summary>
+    /// <summary>The seek counts: forward, backward, far forward and far backward.</summary>
     public long[] Seeks { get; init; } = [0, 0, 0, 0];
     public TimeSpan ReadTime { get; init; }
     public TimeSpan WriteTime { get; init; }
@@ -21,8 +21,8 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
     /// <inheritdoc cref="TransferAccount.Stored"/>
     public (FileId File, ulong Size)? Stored { get; init; }
 
-    /// <summary>The record of EOS's report files: `key=value&amp;…`.</summary>
-    /// <param name="node">Where the data server is.</param>
+    /// <summary>Formats the report as an EOS report record: <c>key=value&amp;…</c>.</summary>
+    /// <param name="node">The data server's address.</param>
     public string Line(string node)
     {
         var (client, open, busy) = (Facts.Client, Closed - Opened, ReadTime + WriteTime);
@@ -65,7 +65,7 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
     {
         private readonly StringBuilder _text = new();
 
-        /// <summary>What would end the value or the line is written as in a URL.</summary>
+        /// <summary>Appends a pair, URL-encoding characters that would end the value or the line.</summary>
         public ReportLine Add(string key, string value)
         {
             _text.Append(_text.Length > 0 ? "&" : "").Append(key).Append('=');

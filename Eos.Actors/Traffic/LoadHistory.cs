@@ -4,10 +4,10 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Traffic;
 
-/// <summary>What clients have asked of a node in some time. Nodes send the values in this order: append only.</summary>
-/// <param name="Refused">Requests that were the caller's mistake, such as a name that is not there.</param>
+/// <summary>The client load on a node during some period. Append only: nodes send the values in this order.</summary>
+/// <param name="Refused">Requests that failed with a client error, such as a missing name.</param>
 /// <param name="Failed">Requests that the instance could not serve.</param>
-/// <param name="Microseconds">That all requests took.</param>
+/// <param name="Microseconds">The total duration of all requests.</param>
 internal readonly record struct Load(
     ulong BytesRead,
     ulong BytesWritten,
@@ -21,7 +21,7 @@ internal readonly record struct Load(
 
     public static Load FromValues(ReadOnlySpan<ulong> v) => new(v[0], v[1], v[2], v[3], v[4], v[5]);
 
-    /// <param name="why">Of a request that is not done; none: its outcome is not known.</param>
+    /// <param name="why">The errno of a failed request, or <c>None</c> if its outcome is unknown.</param>
     public static Load OfRequest(TimeSpan took, bool isDone, Errno why)
     {
         var request = new Load(0, 0, 1, 0, 0, (ulong)Math.Max(0, took.TotalMicroseconds));
@@ -52,7 +52,7 @@ internal readonly record struct Load(
                 or Errno.Communication;
 }
 
-/// <summary>The load of one node over an hour and over a day. Safe for concurrent use.</summary>
+/// <summary>One node's load over the last hour and the last day. Thread-safe.</summary>
 internal sealed class LoadHistory
 {
     public const int Hour = 3600,
@@ -66,7 +66,7 @@ internal sealed class LoadHistory
     };
     private Load _total;
 
-    /// <summary>Since the node has started.</summary>
+    /// <summary>The load since the node started.</summary>
     public Load Total
     {
         get
@@ -76,7 +76,7 @@ internal sealed class LoadHistory
         }
     }
 
-    /// <summary>The seconds of one bin.</summary>
+    /// <summary>Returns the bin width, in seconds.</summary>
     public static int StepOf(int span) => span == Day ? 300 : 10;
 
     public void Add(Load load, Instant now)
@@ -94,7 +94,7 @@ internal sealed class LoadHistory
         }
     }
 
-    /// <summary>The bins in which something has happened, by the second of their start.</summary>
+    /// <summary>Returns the non-empty bins, keyed by their start time in seconds.</summary>
     public List<Row> Read(int span, Instant now)
     {
         lock (_lock)

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Eos.Traffic;
 
-/// <summary>The load of a node for `/metrics`, by all protocols.</summary>
+/// <summary>Publishes a node's load across all protocols to <c>/metrics</c>.</summary>
 internal sealed class LoadMeter : IDisposable
 {
     private readonly Meter _meter = new("Eos.Traffic");

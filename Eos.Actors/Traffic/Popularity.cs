@@ -3,12 +3,12 @@ using Eos.Kernel;
 
 namespace Eos.Traffic;
 
-/// <summary>How often, and how much, the files below each directory were read at one node in the last days.</summary>
+/// <summary>Counts the reads and bytes read below each directory on one node, over the last days.</summary>
 internal sealed class Popularity
 {
     public const int Days = 7;
 
-    /// <summary>Of one day. Beyond that the half that was read least is forgotten.</summary>
+    /// <summary>The max number of directories per day. At the limit, the less read half is dropped.</summary>
     private const int MaxDirectories = 50_000;
     private const int SecondsOfDay = 86_400;
 
@@ -32,7 +32,7 @@ internal sealed class Popularity
         }
     }
 
-    /// <param name="days">Today, by UTC, is the first.</param>
+    /// <param name="days">The number of UTC days to include, counting today.</param>
     public IEnumerable<(string Directory, long Reads, long Bytes)> Of(int days, Instant now) =>
         _days
             .Where(day => day.Key > (now.Seconds / SecondsOfDay) - days)

@@ -6,13 +6,13 @@ using Eos.Kernel;
 namespace Eos.Traffic;
 
 /// <summary>
-/// The files of one node with its reports and totals. They are not synced. Failures are those of <see cref="File"/>.
+/// Stores a node's I/O reports and totals in local files, without syncing. File I/O exceptions propagate.
 /// </summary>
 internal sealed class ReportFiles(TrafficSettings settings)
 {
     private const string Reports = "report";
 
-    /// <summary>Bytes of the reports of one path. Beyond them the older half goes.</summary>
+    /// <summary>The max size of one path's reports, in bytes. Above it, the older half is dropped.</summary>
     private const int MaxPerPath = 256 << 10;
 
     private string TotalsFile => Path.Combine(settings.Folder, "totals");
@@ -35,7 +35,7 @@ internal sealed class ReportFiles(TrafficSettings settings)
 
     public void Prune(Instant now) => settings.Prune(Reports, now);
 
-    /// <summary>A line for each key: its kind, its name as in a URL, and the counts.</summary>
+    /// <summary>Writes one line per key: its kind, its URL-encoded name and the counters.</summary>
     public void WriteTotals(IoLedger ledger)
     {
         var text = new StringBuilder();

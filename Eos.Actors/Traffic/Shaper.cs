@@ -3,19 +3,19 @@ using Eos.Kernel;
 
 namespace Eos.Traffic;
 
-/// <summary>Holds the transfers of one node to the rates that it was given. Safe for concurrent use.</summary>
+/// <summary>Limits a node's transfers to the rates of its shaping plan. Thread-safe.</summary>
 internal sealed class Shaper(TimeProvider clock)
 {
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A piece waits no longer, or its connection would break. The debt stays.</summary>
+    /// <summary>The max delay for one chunk, so that its connection doesn't time out. The rest stays owed.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
 
     private readonly long _start = clock.GetTimestamp();
     private readonly Dictionary<Flow, TokenBucket> _buckets = [];
     private volatile ShapingPlan _plan = ShapingPlan.None;
 
-    /// <summary>Debts go on at the new rates.</summary>
+    /// <summary>Applies a new plan. Token bucket deficits carry over.</summary>
     public void Follow(ShapingPlan plan)
     {
         var now = clock.GetElapsedTime(_start);
@@ -37,7 +37,7 @@ internal sealed class Shaper(TimeProvider clock)
         }
     }
 
-    /// <summary>Bytes have moved: how long their transfer must wait.</summary>
+    /// <summary>Charges transferred bytes, and returns how long the transfer must wait.</summary>
     public TimeSpan Take(TransferFacts transfer, bool isWrite, long bytes)
     {
         var plan = _plan;
@@ -56,15 +56,15 @@ internal sealed class Shaper(TimeProvider clock)
     }
 }
 
-/// <summary>The reads, or the writes, of one key.</summary>
+/// <summary>The read or write traffic of one key.</summary>
 internal readonly record struct Flow(TrafficKey Key, bool IsWrite)
 {
-    /// <summary>Those of all applications without a reservation.</summary>
+    /// <summary>Returns the flow of all applications without a reservation.</summary>
     public static Flow Unreserved(bool isWrite) => new(new TrafficKey("unreserved", ""), isWrite);
 }
 
-/// <param name="Rates">Bytes a second at this node.</param>
-/// <param name="Reserved">Applications that others yield to.</param>
+/// <param name="Rates">The limits on this node, in bytes per second.</param>
+/// <param name="Reserved">The flows that have a reservation.</param>
 internal sealed record ShapingPlan(ImmutableDictionary<Flow, double> Rates, ImmutableHashSet<Flow> Reserved)
 {
     public static readonly ShapingPlan None = new([], []);

@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace Eos.Traffic;
 
-/// <summary>What a flow has done at one node in the last second.</summary>
-/// <param name="Transfers">Those that have moved bytes, or waited to.</param>
-/// <param name="Busy">Seconds that the server has spent on their bytes.</param>
+/// <summary>A flow's activity on one node in the last second.</summary>
+/// <param name="Transfers">The number of transfers that moved bytes or were throttled.</param>
+/// <param name="Busy">The seconds that the server spent on their I/O.</param>
 internal readonly record struct FlowLoad(int Transfers, double Rate, double Busy)
 {
-    /// <summary>0 to 1: the part of their time that the transfers have waited for disks, and not for clients.</summary>
+    /// <summary>The fraction of time, 0 to 1, that the transfers waited for disks rather than clients.</summary>
     public double Pressure => Transfers == 0 ? 0 : Math.Min(1, Busy / Transfers);
 
     public static FlowLoad operator +(FlowLoad a, FlowLoad b) =>
@@ -15,14 +15,14 @@ internal readonly record struct FlowLoad(int Transfers, double Rate, double Busy
 }
 
 /// <summary>
-/// A node's part of the limits and reservations of the instance: as large as its part of the flow's transfers.
+/// Computes a node's share of the instance's limits and reservations, in proportion to its transfers.
 /// </summary>
 internal static class ShapingRules
 {
     private const double Down = 0.7;
     private const double Up = 1.2;
 
-    /// <param name="elsewhere">The transfers of a flow at other nodes.</param>
+    /// <param name="elsewhere">Returns a flow's number of transfers on other nodes.</param>
     public static ShapingPlan Plan(
         ImmutableDictionary<TrafficKey, ShapingPolicy> policies,
         IReadOnlyDictionary<Flow, FlowLoad> here,
@@ -57,11 +57,11 @@ internal static class ShapingRules
         return new ShapingPlan(rates.ToImmutable(), reserved.ToImmutable());
     }
 
-    /// <summary>A node without a transfer has the part of the one that may begin.</summary>
+    /// <summary>Returns this node's share of a flow. An idle node counts one transfer, which may start.</summary>
     private static double Share(FlowLoad here, int elsewhere) =>
         Math.Max(1, here.Transfers) / (double)(Math.Max(1, here.Transfers) + elsewhere);
 
-    /// <summary>The next limit of those without a reservation; null: none, they use far less anyway.</summary>
+    /// <summary>Returns the next limit for unreserved traffic, or null if it is far below the limit.</summary>
     private static double? Yield(double limit, double rate, bool isAnyShort, Yielding yielding) =>
         isAnyShort && rate > 0 ? Math.Max(yielding.LeastRate, Math.Min(limit, rate) * Down)
         : limit < 2 * rate ? limit * Up

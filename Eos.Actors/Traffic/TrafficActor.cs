@@ -12,8 +12,8 @@ using static Eos.Traffic.TrafficProtocol;
 namespace Eos.Traffic;
 
 /// <summary>
-/// Counts the transfers of its node each second, writes their reports, and gives the node its part of the limits. Path:
-/// `/user/traffic`.
+/// Samples the node's transfers every second, writes their reports, and applies the node's share of the rate limits.
+/// Path: <c>/user/traffic</c>.
 /// </summary>
 internal sealed class TrafficActor : ReceiveActor, IWithTimers
 {
@@ -76,7 +76,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
 
     private void Configure(IoConfiguration configuration)
     {
-        Sample(); // what came before is judged by the settings of before
+        Sample(); // Count earlier activity under the old settings.
         _configuration = configuration;
         _policies = configuration.InForce;
         ApplyShaping();
@@ -182,7 +182,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
             Attempt(() => use(files));
     }
 
-    /// <summary>Transfers go on when their reports can't be written. The same trouble is logged once.</summary>
+    /// <summary>Writes reports without letting a failure affect transfers. A repeated error is logged once.</summary>
     private void Attempt(Action work)
     {
         try

@@ -4,10 +4,10 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Traffic;
 
-/// <summary>What one node knows of its transfers, and its answers about them.</summary>
+/// <summary>Collects a node's transfer statistics and answers queries about them.</summary>
 internal sealed class TrafficBook(TrafficMeter meter)
 {
-    /// <summary>Bytes of an answer, about: the rows that rank lowest are left out.</summary>
+    /// <summary>The approximate max response size, in bytes. The lowest-ranked rows are omitted.</summary>
     private const int Room = 100_000;
     private const int MaxDurations = 2000;
     private static readonly TimeSpan Lately = TimeSpan.FromMinutes(5);
@@ -18,8 +18,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
 
     public IoLedger Ledger { get; } = new();
 
-    /// <summary>Counts what has happened since the last call.</summary>
-    /// <returns>The transfers that have ended.</returns>
+    /// <summary>Counts the activity since the last call, and returns the reports of finished transfers.</summary>
     public List<IoReport> Sample(IoConfiguration configuration, Instant now)
     {
         var counts = configuration.IsOn(IoConfiguration.Statistics);
@@ -47,7 +46,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
         Ledger.Add([TrafficKey.All], counts, now);
     }
 
-    /// <summary>What each flow has done since the last call, so long ago.</summary>
+    /// <summary>Returns each flow's load since the last call, which was <c>since</c> ago.</summary>
     public Dictionary<Flow, FlowLoad> TakeLoads(ShapingPlan plan, TimeSpan since)
     {
         var loads = new Dictionary<Flow, FlowLoad>();
@@ -65,7 +64,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
         return loads;
     }
 
-    /// <summary>Highest rank first.</summary>
+    /// <summary>Returns the rows for a query, highest rank first.</summary>
     public IEnumerable<Row> RowsFor(Ask ask, Instant now) =>
         ask.Subject switch
         {
@@ -90,7 +89,7 @@ internal sealed class TrafficBook(TrafficMeter meter)
             _ => [],
         };
 
-    /// <summary>The first rows, as many as fit into a message.</summary>
+    /// <summary>Returns as many leading rows as fit into one message.</summary>
     public static ImmutableArray<Row> Fit(IEnumerable<Row> rows)
     {
         var room = Room;

@@ -4,12 +4,11 @@ using Eos.Kernel;
 namespace Eos.Traffic;
 
 /// <summary>
-/// The open files of one node, and those that were closed since <see cref="TrafficActor"/> has last looked. Safe for
-/// concurrent use.
+/// Tracks a node's open transfers, and those that ended since <see cref="TrafficActor"/> last polled. Thread-safe.
 /// </summary>
 internal sealed class TrafficMeter(IClock clock)
 {
-    /// <summary>Further ends are not counted: nobody is looking.</summary>
+    /// <summary>The max number of queued closes and deletions. More are dropped, as nothing is polling.</summary>
     private const int MaxWaiting = 1 << 18;
 
     private readonly ConcurrentDictionary<TransferAccount, bool> _open = new();
@@ -23,7 +22,7 @@ internal sealed class TrafficMeter(IClock clock)
 
     public IEnumerable<TransferAccount> Open => _open.Select(pair => pair.Key);
 
-    /// <param name="hearsCalls">As <see cref="TransferAccount.HearsCalls"/>.</param>
+    /// <param name="hearsCalls">See <see cref="TransferAccount.HearsCalls"/>.</param>
     public TransferAccount Begin(TransferFacts facts, bool hearsCalls)
     {
         var account = new TransferAccount(this, facts, clock.Now) { HearsCalls = hearsCalls };
@@ -37,7 +36,7 @@ internal sealed class TrafficMeter(IClock clock)
         Enqueue(_ended, (account, clock.Now));
     }
 
-    /// <param name="path">Where its bytes still lie.</param>
+    /// <summary>Records a deletion. Call this while the file at <c>path</c> still exists.</summary>
     public void Deleting(FileId file, FsId fs, string path)
     {
         if (new FileInfo(path) is { Exists: true } bytes)

@@ -4,8 +4,8 @@ using Eos.Remoting;
 
 namespace Eos.Traffic;
 
-/// <param name="Node">`host:port`.</param>
-/// <param name="Instance">Tells the configuration.</param>
+/// <param name="Node">The node's <c>host:port</c>.</param>
+/// <param name="Instance">Publishes the configuration.</param>
 internal sealed record TrafficParts(
     string Node,
     TrafficMeter Meter,
@@ -15,7 +15,7 @@ internal sealed record TrafficParts(
     IClock Clock
 )
 {
-    /// <summary>The actor writes files.</summary>
+    /// <summary>A dedicated thread, because the actor does blocking file I/O.</summary>
     private const string OwnThread = "akka.io.pinned-dispatcher";
 
     /// <summary>Starts the node's <see cref="TrafficActor"/>.</summary>

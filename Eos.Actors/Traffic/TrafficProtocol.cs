@@ -5,45 +5,44 @@ using Eos.Wire;
 namespace Eos.Traffic;
 
 /// <summary>
-/// What a gateway asks all nodes about their transfers, and what nodes tell each other for shaping. Nothing is
-/// repeated.
+/// A gateway's traffic queries to all nodes, and the shaping messages between nodes. Nothing is retried.
 /// </summary>
 internal static class TrafficProtocol
 {
     /// <summary>The actor's name below `/user` on every node, and the topic of <see cref="Demand"/>.</summary>
     public const string Name = "traffic";
 
-    /// <summary>A <see cref="Demand"/> comes each second, and counts for this time.</summary>
+    /// <summary>The lifetime of a <see cref="Demand"/>, which is sent every second.</summary>
     public static readonly TimeSpan DemandLife = TimeSpan.FromSeconds(3);
 
-    /// <summary>The seconds that `io stat` looks back, before the total.</summary>
+    /// <summary>The time windows that <c>io stat</c> shows before the total, in seconds.</summary>
     public static readonly ImmutableArray<int> Windows = [60, 300, 3600, 86_400];
 
-    /// <summary>Append only.</summary>
+    /// <summary>The query type. Append only.</summary>
     public enum Subject
     {
-        /// <summary>By name, of the kind of keys in the text: the counts of each window, then the totals.</summary>
+        /// <summary>The counters of each window and the totals, per name of the key kind in <c>Text</c>.</summary>
         Counts = 1,
 
-        /// <summary>The same of so many seconds, which ended so many ago.</summary>
+        /// <summary>The counters per name over <c>Length</c> seconds that ended <c>Ago</c> seconds ago.</summary>
         Interval = 2,
 
-        /// <summary>Transfers of the last five minutes: "read" or "write"; milliseconds and bytes.</summary>
+        /// <summary>The direction, milliseconds and bytes of each transfer in the last five minutes.</summary>
         Durations = 3,
 
-        /// <summary>By directory: reads and bytes of so many days. The text "bytes" ranks by those.</summary>
+        /// <summary>The reads and bytes per directory over <c>Length</c> days; text "bytes" ranks by bytes.</summary>
         Popular = 4,
 
-        /// <summary>By "read" or "write", filesystem, file and path: how often it is open.</summary>
+        /// <summary>The open count per direction, filesystem, file and path.</summary>
         Open = 5,
 
-        /// <summary>The last reports of the path in the text.</summary>
+        /// <summary>The latest reports for the path in <c>Text</c>.</summary>
         Reports = 6,
 
-        /// <summary>By application and direction: rate, pressure in per cent, and the limit of the others.</summary>
+        /// <summary>The rate, pressure (percent) and unreserved limit, per application and direction.</summary>
         Pressure = 7,
 
-        /// <summary>By the start of a bin, over so many seconds: the values of <see cref="Load"/>.</summary>
+        /// <summary>The <see cref="Load"/> values per bin start, over <c>Length</c> seconds.</summary>
         History = 8,
     }
 
@@ -51,7 +50,7 @@ internal static class TrafficProtocol
 
     public sealed record Answer(string Node, ImmutableArray<Row> Rows) : INodeReply;
 
-    /// <summary>By kind, name and "read" or "write": the transfers that a node has of a flow with a policy.</summary>
+    /// <summary>A node's transfer count for each flow that has a policy, keyed by kind, name and direction.</summary>
     public sealed record Demand(string Node, ImmutableArray<Row> Rows);
 
     public sealed record Row(ImmutableArray<string> Keys, ImmutableArray<ulong> Values);

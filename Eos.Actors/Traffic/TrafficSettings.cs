@@ -2,9 +2,9 @@ using Eos.Kernel;
 
 namespace Eos.Traffic;
 
-/// <summary>Where a node keeps what it records of transfers and changes: `eos.io` in eos.reference.conf.</summary>
-/// <param name="Folder">Empty: nowhere.</param>
-/// <param name="Keep">How long report and audit files are kept.</param>
+/// <summary>The settings for a node's report and audit files: <c>eos.io</c> in eos.reference.conf.</summary>
+/// <param name="Folder">The folder for the files, or empty to write none.</param>
+/// <param name="Keep">How long the files are kept.</param>
 internal sealed record TrafficSettings(string Folder, TimeSpan Keep)
 {
     public static TrafficSettings From(Settings s)
@@ -14,7 +14,7 @@ internal sealed record TrafficSettings(string Folder, TimeSpan Keep)
         return new TrafficSettings(s.Text("folder"), keep);
     }
 
-    /// <summary>Removes the files below a folder that were last written too long ago.</summary>
+    /// <summary>Deletes the files in a subfolder that were last written more than <c>Keep</c> ago.</summary>
     public void Prune(string below, Instant now)
     {
         var folder = new DirectoryInfo(Path.Combine(Folder, below));

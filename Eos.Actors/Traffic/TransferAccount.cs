@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Traffic;
 
 /// <summary>
-/// Counts what a client does with one open file, and holds it to the limits of its user, group and application.
-/// Disposing it ends the transfer. Safe for concurrent use.
+/// Counts a client's I/O on one open file, and enforces the limits of its user, group and application. Disposing it
+/// ends the transfer. Thread-safe.
 /// </summary>
 internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, Instant opened) : IDisposable
 {
@@ -23,17 +23,17 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
 
     public TransferFacts Facts => facts;
 
-    /// <summary>The port tells of its client's calls; else each piece that moves counts as one.</summary>
+    /// <summary>Whether the endpoint reports its client's calls. If not, each chunk counts as one call.</summary>
     public bool HearsCalls { get; init; }
 
-    /// <summary>What was stored; null: nothing.</summary>
+    /// <summary>The stored file and its size, or null if nothing was stored.</summary>
     public (FileId File, ulong Size)? Stored { get; set; }
 
-    /// <summary>It is held back just now.</summary>
+    /// <summary>Whether the transfer is currently throttled.</summary>
     public bool IsWaiting => Volatile.Read(ref _waiting) > 0;
 
-    /// <summary>Bytes have moved; returns when more may.</summary>
-    /// <param name="began">The <see cref="Stopwatch"/>'s time when the server began with them.</param>
+    /// <summary>Records transferred bytes, and completes when the transfer may continue.</summary>
+    /// <param name="began">The <see cref="Stopwatch"/> timestamp at which the I/O started.</param>
     public ValueTask MovedAsync(bool isWrite, long at, long bytes, long began, CancellationToken cancel)
     {
         if (bytes == 0)
@@ -60,7 +60,7 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
         }
     }
 
-    /// <summary>One call has read ranges of these lengths.</summary>
+    /// <summary>Records one vector read with ranges of the given lengths.</summary>
     public void CalledVector(IReadOnlyCollection<int> lengths)
     {
         lock (_lock)
@@ -73,7 +73,7 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
         }
     }
 
-    /// <summary>What was counted since the last call.</summary>
+    /// <summary>Returns the counts since the last call.</summary>
     public IoCounts Sample()
     {
         lock (_lock)

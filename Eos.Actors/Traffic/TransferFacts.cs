@@ -5,17 +5,17 @@ using Eos.Kernel;
 
 namespace Eos.Traffic;
 
-/// <summary>Who has opened a file, as the gateway has seen it.</summary>
-/// <param name="Protocol">EOS's name for how it has proved that.</param>
+/// <summary>The client that opened a file, as the gateway identified it.</summary>
+/// <param name="Protocol">EOS's name for the authentication method.</param>
 internal sealed record TransferClient(string Name, string Host, string Protocol, string App)
 {
-    /// <summary>The workflow of the file's events.</summary>
+    /// <summary>The workflow that handles the file's events.</summary>
     public string Workflow { get; init; } = "";
 
-    /// <summary>A gateway wants to hear of the close: for a workflow, or for the audit log.</summary>
+    /// <summary>Whether the close must be reported to a gateway, for a workflow or the audit log.</summary>
     public bool TellsClose { get; init; }
 
-    /// <summary>A name without its first part; of an address its network, which has 256 or a /64.</summary>
+    /// <summary>The host name without its first label, or for an IP address its /24 or /64 network.</summary>
     public string Domain
     {
         get
@@ -32,8 +32,8 @@ internal sealed record TransferClient(string Name, string Host, string Protocol,
     }
 }
 
-/// <summary>One open file at a data server.</summary>
-/// <param name="Size">At the open.</param>
+/// <summary>Describes one open file on a data server.</summary>
+/// <param name="Size">The file size at open time.</param>
 internal sealed record TransferFacts(
     TransferClient Client,
     uint Uid,
@@ -46,7 +46,7 @@ internal sealed record TransferFacts(
     bool Writes
 )
 {
-    /// <summary>All under which its bytes are counted.</summary>
+    /// <summary>The keys under which the transfer's bytes are counted.</summary>
     public TrafficKey[] Keys { get; } =
     [
         TrafficKey.All,
@@ -58,7 +58,7 @@ internal sealed record TransferFacts(
     ];
 }
 
-/// <summary>A user, group, application, domain or filesystem, or all.</summary>
+/// <summary>Identifies whose traffic is counted: a user, group, application, domain, filesystem, or all.</summary>
 internal readonly record struct TrafficKey(string Kind, string Name)
 {
     public const string User = "uid",

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Bytes on this disk that have lost their record, as a source of a repair, which compares them.</summary>
+/// <summary>A repair source that reads local data whose replica record is lost. The repair verifies it.</summary>
 internal sealed class BareBytes(IBareBytes file, Instant modified) : IPeerBytes
 {
     private long _at;

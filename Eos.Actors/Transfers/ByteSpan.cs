@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Transfers;
 
-/// <summary>A run of bytes of a file. Never empty.</summary>
+/// <summary>A non-empty byte range of a file.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ByteSpan(long First, long Length)
 {

@@ -6,17 +6,17 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Small files whose bytes travel with the request for their open, or with its answer. The node's gateway hands them to
-/// its <see cref="LocalTransfers"/>.
+/// Transfers small files inline, in the open request or its response. The gateway passes them to the node's
+/// <see cref="LocalTransfers"/>.
 /// </summary>
 internal sealed class CarriedFiles
 {
     private static readonly ConditionalWeakTable<ActorSystem, CarriedFiles> All = [];
 
-    /// <summary>Null: the node has no data server.</summary>
+    /// <summary>Null if the node has no data server.</summary>
     private volatile LocalTransfers? _transfers;
 
-    /// <summary>Those of the node that runs in this system.</summary>
+    /// <summary>Returns the instance for the node that runs in the actor system.</summary>
     public static CarriedFiles Of(ActorSystem system) => All.GetOrCreateValue(system);
 
     public void ServeBy(LocalTransfers transfers) => _transfers = transfers;
@@ -24,11 +24,11 @@ internal sealed class CarriedFiles
     public Task<T?> Begin<T>(Func<CarriedFiles, Task<T?>> use) =>
         _transfers is null ? Task.FromResult(default(T)) : new OneThreadContext().RunLaterAsync(() => use(this));
 
-    /// <returns>All bytes, checked. Null: this node can't serve them.</returns>
+    /// <summary>Returns the whole verified file, or null if this node can't serve it.</summary>
     public Task<byte[]?> ReadAsync(string capability) =>
         _transfers!.ReadAsync(capability, TakeShare, ReadAllAsync, default);
 
-    /// <returns>Null: the file does not begin on this node. Else whether it is stored, and why not.</returns>
+    /// <summary>Stores a file and returns the outcome, or null if this node is not the head for it.</summary>
     public async Task<TransferOutcome<FileHandle>?> WriteAsync(string capability, ReadOnlyMemory<byte> bytes) =>
         _transfers!.AdmitWrite(capability).Value is { } to
             ? await _transfers.WriteAsync(to, TakeShare, file => file.WriteAsync(0, bytes, default), default)

@@ -6,12 +6,12 @@ using Eos.Traffic;
 namespace Eos.Transfers;
 
 /// <summary>
-/// What a node does with the bytes of files, whatever protocol its clients speak: who holds a valid capability moves
-/// what it names. An endpoint opens a file for reading or writing, moves bytes, and closes it.
+/// Reads and writes file contents on a node for any protocol, authorized by capabilities. An endpoint opens a file for
+/// reading or writing, transfers bytes, and closes it.
 /// </summary>
 /// <remarks>
-/// What may go wrong is a <see cref="TransferRefusal"/>. Exceptions are faults of ours, cancellation by the caller, and
-/// whatever the caller's own connection throws.
+/// Expected failures are returned as <see cref="TransferRefusal"/>. Exceptions indicate bugs, cancellation by the
+/// caller, or errors of the caller's connection.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DataServer(DataServerParts parts, TransferSettings settings)
@@ -21,11 +21,9 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         Peers = new RenewingPeers(parts.Peers, parts.Keys, parts.Clock),
     };
 
-    /// <summary>Opens a capability, and finds the filesystem of this node that it is for.</summary>
-    /// <param name="text">As it travels.</param>
-    /// <param name="place">
-    /// Which of its places is meant. Null: for a write the head of the chain, for a read whatever place is here.
-    /// </param>
+    /// <summary>Validates a capability and finds the local filesystem that it refers to.</summary>
+    /// <param name="text">The encoded capability.</param>
+    /// <param name="place">The location index. Null means the head for a write, any local one for a read.</param>
     public TransferOutcome<Admission> Admit(string text, CapabilityOperation operation, int? place)
     {
         var opened = SignedCapability.Open(text, _parts.Keys(), _parts.Clock.Now);
@@ -41,9 +39,8 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
             : Elsewhere;
     }
 
-    /// <summary>Opens the way to the disk, and to the disks of all places behind this one.</summary>
-    /// <param name="modified">The modification time that the head of the chain has given; null: this is the
-    ///     head.</param>
+    /// <summary>Starts an upload to the local disk and to all later locations in the chain.</summary>
+    /// <param name="modified">The modification time set by the head of the chain, or null on the head.</param>
     public Task<TransferOutcome<FileWriter>> OpenWriteAsync(
         Admission to,
         UploadChecks checks,
@@ -52,8 +49,8 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
     ) => TransferStep.Run(FileWriter.OpenAsync(_parts, settings, to, checks, modified, cancel));
 
     /// <summary>
-    /// The same at the head, for a client that comes back after this server has stopped. The writer has the bytes that
-    /// were noted before (<see cref="FileWriter.NoteProgress"/>), or none.
+    /// Resumes an upload on the head, for a client that reconnects after a server restart. The writer starts with the
+    /// bytes saved by <see cref="FileWriter.NoteProgress"/>, if any.
     /// </summary>
     public Task<TransferOutcome<FileWriter>> ResumeWriteAsync(
         Admission to,
@@ -61,20 +58,20 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         CancellationToken cancel
     ) => TransferStep.Run(FileWriter.ResumeAsync(_parts, settings, to, checks, cancel));
 
-    /// <summary>Opens a file to change it in place, which the capability must allow.</summary>
-    /// <param name="modified">As of <see cref="OpenWriteAsync"/>.</param>
+    /// <summary>Opens a file for an in-place update, which the capability must allow.</summary>
+    /// <param name="modified">See <see cref="OpenWriteAsync"/>.</param>
     public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(Admission to, Instant? modified, CancellationToken cancel)
     {
         var admission = to with { Gate = new UpdateGate(to.Gate, _parts) };
         return TransferStep.Run(FileUpdater.OpenAsync(_parts, settings, admission, modified, cancel));
     }
 
-    /// <summary>Opens the replica that is here, or another one where this one fails.</summary>
-    /// <param name="alone">The asker named this place: no other replica is asked when it fails.</param>
+    /// <summary>Opens the local replica, or another one if that fails.</summary>
+    /// <param name="alone">Whether the caller requested this exact location, which disables failover.</param>
     public Task<TransferOutcome<FileReader>> OpenReadAsync(Admission from, bool alone, CancellationToken cancel) =>
         TransferStep.Run(FileReader.OpenAsync(_parts.Peers, settings, from, alone, cancel));
 
-    /// <summary>The head's word about the bytes that this place holds.</summary>
+    /// <summary>Applies the head's decision to keep or drop the upload held at this location.</summary>
     public static void Settle(Admission at, Settlement settlement) =>
         at.Gate.Settle(at.Grant.Capability.File, at.Grant.Capability.Open, settlement);
 
@@ -90,10 +87,10 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
             : Math.Max(0, capability.Places.ToList().FindIndex(place => _parts.Find(place.Fs) is not null));
 }
 
-/// <summary>What a data server needs of its node.</summary>
-/// <param name="Find">The gate of a filesystem of this node; null for others.</param>
-/// <param name="Keys">The keys that capabilities are signed with, now.</param>
-/// <param name="Notice">Takes lines for the log.</param>
+/// <summary>The dependencies of a data server.</summary>
+/// <param name="Find">Returns the gate of a local filesystem, or null for a remote one.</param>
+/// <param name="Keys">Returns the current capability signing keys.</param>
+/// <param name="Notice">Writes a log line.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DataServerParts(
     Func<FsId, IFilesystemGate?> Find,
@@ -103,17 +100,17 @@ public sealed record DataServerParts(
     Action<string> Notice
 );
 
-/// <summary>A capability that counts, and the filesystem of this node that it is for.</summary>
+/// <summary>A validated capability and the local filesystem that it refers to.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
 {
-    /// <summary>Counts the bytes of a client; null: they are a server's, or nobody counts.</summary>
+    /// <summary>Counts a client's traffic. Null between servers, or without accounting.</summary>
     internal TransferAccount? Account { get; init; }
 
     internal Admission WithPin(Guid pin) => this with { Grant = Grant with { Pin = pin } };
 
-    /// <summary>The same with an account, if a client has opened the file and somebody counts.</summary>
-    /// <param name="hearsCalls">As <see cref="TransferAccount.HearsCalls"/>.</param>
+    /// <summary>Returns a copy that counts traffic, if a client opened the file and counting is on.</summary>
+    /// <param name="hearsCalls">See <see cref="TransferAccount.HearsCalls"/>.</param>
     internal Admission Counted(bool hearsCalls)
     {
         if (Grant.Capability is not { Client: { } client } capability || Gate.Traffic is not { } traffic)
@@ -133,11 +130,11 @@ public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
         return this with { Account = traffic.Begin(facts, hearsCalls) };
     }
 
-    /// <summary>Bytes of the client have moved; see <see cref="TransferAccount.MovedAsync"/>.</summary>
+    /// <summary>Records client traffic; see <see cref="TransferAccount.MovedAsync"/>.</summary>
     internal ValueTask MovedAsync(bool isWrite, long at, long bytes, long began, CancellationToken cancel) =>
         Account?.MovedAsync(isWrite, at, bytes, began, cancel) ?? ValueTask.CompletedTask;
 
-    /// <summary>The filesystem has nothing of the version that the capability names.</summary>
+    /// <summary>Checks whether the filesystem lacks the file version that the capability names.</summary>
     internal bool IsGone()
     {
         try

@@ -7,13 +7,13 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>One file that is read at a data server, whole or in parts. Not thread-safe.</summary>
+/// <summary>Reads one file on a data server, whole or in ranges. Not thread-safe.</summary>
 /// <remarks>
-/// Bytes that do not have their checksum are never served as good. Each block is checked before any of it is sent; a
-/// bad one comes from any replica that has it right, or it is EIO. Small files are read whole before the first byte
-/// leaves, so that a broken one is an error and not a broken connection. Files of earlier versions whose blocks have no
-/// checksums yet are checked while they are sent whole, the last bytes being held back until the checksum is known;
-/// parts of large ones are not checked. A disk that fails in the middle is replaced likewise.
+/// Data that fails its checksum is never served as valid. Each block is verified before it is sent; a bad block is read
+/// from another replica, or the read fails with EIO. Small files are read completely first, so that corruption causes
+/// an error response and not a broken connection. Files from earlier releases have no block checksums: a whole-file
+/// read withholds the last bytes until the checksum matches, and ranges of large files are not verified. If a disk
+/// fails during a read, another replica takes over.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileReader : IAsyncDisposable
@@ -36,12 +36,12 @@ public sealed class FileReader : IAsyncDisposable
         _pacer = new Pacer(from.Grant.Capability.Pace.Bandwidth, settings.Burst);
     }
 
-    /// <summary>What is known of the file.</summary>
+    /// <summary>The file's stored metadata.</summary>
     public ReplicaRecord Record => _replica.Record;
 
     public long Length => _replica.Length;
 
-    /// <summary>Each part is checked by itself when it is read.</summary>
+    /// <summary>Whether each block is verified as it is read.</summary>
     internal bool ChecksBlocks => _replica.ChecksBlocks;
 
     internal static async Task<FileReader> OpenAsync(
@@ -61,7 +61,7 @@ public sealed class FileReader : IAsyncDisposable
         catch (EosException unable)
             when (unable.Why is Errno.NoDevice or Errno.TryAgain or Errno.AccessDenied && !alone)
         {
-            refusal = unable; // another replica may serve
+            refusal = unable; // Another replica may be available.
         }
 
         try
@@ -77,9 +77,9 @@ public sealed class FileReader : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the file's bytes, wherever they are.</summary>
-    /// <param name="alone">The asker wants what lies here: a replica, or a stripe.</param>
-    /// <param name="refusal">Why what lies here is not to be opened; null: it is.</param>
+    /// <summary>Opens the file's contents, locally or on other servers.</summary>
+    /// <param name="alone">Whether the caller requested only the local replica or stripe.</param>
+    /// <param name="refusal">The reason why the local copy can't be opened, or null.</param>
     internal static async Task<IFileBytes> OpenBytesAsync(
         IPeers peers,
         TransferSettings settings,
@@ -94,15 +94,15 @@ public sealed class FileReader : IAsyncDisposable
         : await ReplicaReader.OpenAsync(peers, from.Gate, from.Grant, alone, refusal, cancel);
 
     /// <summary>
-    /// Reads all of a small file before any of it is sent. Its checksums, first the stored one, then those that the
-    /// client wants; null: the file is large, or its bytes come from another server.
+    /// Verifies a small file before any of it is sent. Returns the stored checksum followed by the requested ones, or
+    /// null if the file is large or is read from another server.
     /// </summary>
     public Task<TransferOutcome<IReadOnlyList<Checksum>?>> VerifyAsync(
         IEnumerable<ChecksumType> wanted,
         CancellationToken cancel
     ) => TransferStep.Run(VerifyWholeAsync(wanted, cancel));
 
-    /// <summary>The checksums of a part; none of a large one.</summary>
+    /// <summary>Computes the checksums of a range. Returns none for a large range.</summary>
     public Task<TransferOutcome<IReadOnlyList<Checksum>>> SumAsync(
         ByteSpan part,
         IReadOnlyCollection<ChecksumType> types,
@@ -112,7 +112,7 @@ public sealed class FileReader : IAsyncDisposable
             ? TransferStep.Run(SumOfAsync(part, types, cancel))
             : Task.FromResult(new TransferOutcome<IReadOnlyList<Checksum>>([], null));
 
-    /// <summary>Reads at the offset; 0 only at the end of the file.</summary>
+    /// <summary>Reads at the offset. Returns 0 only at the end of the file.</summary>
     public async Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
         var max = (int)Math.Clamp(Length - at, 0, into.Length);
@@ -126,14 +126,14 @@ public sealed class FileReader : IAsyncDisposable
         return read;
     }
 
-    /// <summary>Sends all bytes, checked. Null: they are sent, or the receiver wants no more.</summary>
+    /// <summary>Verifies and sends the whole file. Returns null on success or if the receiver stops reading.</summary>
     public async Task<TransferRefusal?> SendAsync(PipeWriter to, CancellationToken cancel)
     {
         using var sum = _isVerified || _replica.ChecksBlocks ? null : ChecksumStream.Create(Record.Checksum.Type);
         return await TransferStep.Run(SendAsync(new ByteSpan(0, Length), to, sum, cancel));
     }
 
-    /// <summary>Sends a part. Null: it is sent, or the receiver wants no more.</summary>
+    /// <summary>Sends a range. Returns null on success or if the receiver stops reading.</summary>
     public Task<TransferRefusal?> SendAsync(ByteSpan part, PipeWriter to, CancellationToken cancel) =>
         TransferStep.Run(SendAsync(part, to, sum: null, cancel));
 
@@ -151,11 +151,11 @@ public sealed class FileReader : IAsyncDisposable
     {
         if (!_replica.IsOwn || Length > _settings.VerifyFirst)
             return null;
-        // who reads a stripe takes another one when a block is bad
+        // The reader of a stripe falls back to another stripe if a block is bad.
         if (Record.Stripe is not null && _replica.ChecksBlocks)
             return null;
         var types = wanted.Prepend(Record.Checksum.Type).Distinct().ToArray();
-        // the first read takes and checks all of it
+        // The first read verifies the whole file.
         if (_replica.ChecksBlocks && types.Length == 1 && Length <= BlockTable.UsualBlockSize)
             return [Record.Checksum];
         var values = await SumOfAsync(new ByteSpan(0, Length), types, cancel);
@@ -202,8 +202,8 @@ public sealed class FileReader : IAsyncDisposable
     }
 
     /// <summary>
-    /// Copies from the replica into the receiver's own buffers; with a checksum, the last block leaves only if the sum
-    /// is right.
+    /// Copies from the replica directly into the receiver's buffers. With a checksum, the last block is sent only if it
+    /// matches.
     /// </summary>
     private async Task SendAsync(ByteSpan part, PipeWriter to, ChecksumStream? sum, CancellationToken cancel)
     {

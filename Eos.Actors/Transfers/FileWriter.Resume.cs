@@ -5,15 +5,15 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <remarks>
-/// An upload can outlast the head of its chain. The other servers drop their bytes, and get them again from the head's
-/// disk. The head of an erasure-coded file has one stripe only, so such an upload begins again.
+/// An upload can survive a restart of the head. The other servers drop their data and receive it again from the head's
+/// disk. An erasure-coded upload starts over, because its head has only one stripe.
 /// </remarks>
 public sealed partial class FileWriter
 {
     private static readonly TimeSpan PeerRetryInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Null: the bytes so far survive the end of this process.</summary>
-    /// <param name="isAll">False: the client was told of further bytes, so these are of no use to go on with.</param>
+    /// <summary>Saves the progress, so that the received bytes survive a restart. Returns null on success.</summary>
+    /// <param name="isAll">False if later bytes were acknowledged, so that the upload can't be resumed.</param>
     public TransferRefusal? NoteProgress(bool isAll) =>
         TransferStep
             .Run(() =>
@@ -26,7 +26,7 @@ public sealed partial class FileWriter
             })
             .Refusal;
 
-    /// <summary>The server stops: noted bytes and the open stay for its next run. The writer takes no more.</summary>
+    /// <summary>Stops the writer at shutdown, keeping the saved bytes and the open for the next run.</summary>
     public async ValueTask SuspendAsync()
     {
         if (_isOver || _upload?.Suspend() != true)
@@ -66,14 +66,14 @@ public sealed partial class FileWriter
         _upload.NoteProgress();
     }
 
-    /// <summary>The other servers may be starting too, or still have the bytes of before.</summary>
+    /// <summary>Retries the start, since other servers may also be starting or still hold the earlier data.</summary>
     private async Task BeginWhenPeersAreReadyAsync(CancellationToken cancel)
     {
         var deadline = _parts.Clock.Now + _settings.PeerTimeout;
         using var retry = new PeriodicTimer(PeerRetryInterval);
         while (true)
         {
-            // The bytes here were never complete, so no commit was sent.
+            // The local data was never complete, so no commit was sent.
             await _commit.SettleAsync(Settlement.Drop);
             try
             {

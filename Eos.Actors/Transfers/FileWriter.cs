@@ -8,13 +8,11 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// One upload at one data server: bytes go to the disk and to the next server of the chain, checksums on the way. The
-/// head of the chain compares what all have, and commits once for all; the others hold their bytes until the head says
-/// what became of the upload. Not thread-safe.
+/// Receives one upload on one data server: writes it to disk, forwards it to the next server in the chain, and computes
+/// checksums. The head compares all copies and commits once for all; the others hold their data until the head reports
+/// the outcome. Not thread-safe.
 /// </summary>
-/// <remarks>
-/// Whatever goes wrong anywhere before the commit leaves nothing on any disk, once the writer is disposed.
-/// </remarks>
+/// <remarks>After any failure before the commit, disposing the writer leaves no data on any disk.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class FileWriter : IAsyncDisposable
 {
@@ -55,7 +53,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         var capability = _here.Capability;
         _began = capability.Modified ?? modified ?? parts.Clock.Now;
         _limit = capability.Content.MaxSize == 0 ? ulong.MaxValue : capability.Content.MaxSize;
-        // who is behind goes as fast as the head
+        // Only the head throttles; the other servers follow its pace.
         _pacer = new Pacer(IsHead ? capability.Pace.Bandwidth : 0, settings.Burst);
     }
 
@@ -63,13 +61,13 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private bool TakesList => _here.Capability.IsJoin || (_here.Capability.IsPull && IsHead);
 
-    /// <summary>The checksum of what this server gets: all of the file, or a stripe.</summary>
+    /// <summary>The checksum type for the data that this server receives: the whole file or a stripe.</summary>
     private ChecksumType SumType => _here.TakesStripe ? StripeMark.Checksum : _here.Capability.Content.Checksum.Type;
 
-    /// <summary>How long the sender may be silent. Only the head judges the client's pace.</summary>
+    /// <summary>How long the sender may be idle. Only the head times out the client.</summary>
     private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
-    /// <summary>Bytes that it has.</summary>
+    /// <summary>The number of bytes received.</summary>
     public long Length => _size;
 
     internal static async Task<FileWriter> OpenAsync(
@@ -86,8 +84,8 @@ public sealed partial class FileWriter : IAsyncDisposable
         return writer;
     }
 
-    /// <summary>Takes the next bytes. Null: it has them, and takes more.</summary>
-    /// <param name="at">Files are stored whole: where the bytes before have ended.</param>
+    /// <summary>Writes the next bytes. Returns null on success.</summary>
+    /// <param name="at">The offset, which must equal the current length.</param>
     public Task<TransferRefusal?> WriteAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel) =>
         at == _size && !TakesList
             ? TransferStep.Run(StoreAsync(bytes, cancel))
@@ -95,20 +93,20 @@ public sealed partial class FileWriter : IAsyncDisposable
                 new TransferRefusal(Errno.NotSupported, $"byte {_size} comes next, not {at}: files are stored whole")
             );
 
-    /// <summary>Takes all that the source has. Null: it has them.</summary>
+    /// <summary>Writes all data from the source. Returns null on success.</summary>
     public Task<TransferRefusal?> ReceiveAsync(PipeReader source, CancellationToken cancel) =>
         TransferStep.Run(
             TakesList ? JoinAsync(source, cancel) : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
         );
 
     /// <summary>
-    /// There are no more bytes: they are compared with what was announced and with what the other servers have, and
-    /// committed. Returns when the directory has accepted them.
+    /// Ends the upload: verifies it against the announced values and the other servers' copies, and commits it.
+    /// Completes when the directory has accepted it.
     /// </summary>
     public Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel) =>
         TransferStep.Run(FinishAsync(cancel));
 
-    /// <summary>An upload that was not closed, or whose end failed, leaves nothing.</summary>
+    /// <summary>Discards the upload unless it was closed successfully.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isOver)
@@ -116,7 +114,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         _isOver = true;
         await ReleaseAsync();
         _gate.End(_transfer);
-        // If it could not begin, what the others hold is of an earlier try, which may be committed.
+        // If this upload never began, the other servers' data is from an earlier attempt that may be committed.
         if (IsHead && _hasBegun)
             _commit.Settle(Settlement.Drop);
     }
@@ -141,7 +139,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async Task BeginAsync()
     {
         var capability = _here.Capability;
-        // kept later, by a sweep, the earlier bytes would take the place of these
+        // Finalize the earlier data now; if a sweep did so later, it would replace this upload.
         if (capability.Converts is { } earlier && _gate.Disk.IsUnsettled(capability.File, earlier))
             _gate.Disk.Keep(capability.File, earlier);
         OverwriteGuard.Check(_gate, capability);
@@ -157,7 +155,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         var type = SumType;
         if (!ChecksumStream.Knows(type))
             throw new EosException(Errno.NotSupported, $"checksum type {type.Name()} is not computed here");
-        // the disk sums what it stores, and the head of stripes does not store the file
+        // The disk checksums what it stores, but the head of an erasure-coded upload does not store the whole file.
         var types = _checks.Sums.Select(sum => sum.Type).Append(type).Distinct();
         _sums = [.. types.Where(other => other != type || _stripes is not null).Select(ChecksumStream.Create)];
         if (_stripes is null)
@@ -169,7 +167,9 @@ public sealed partial class FileWriter : IAsyncDisposable
             );
     }
 
-    /// <summary>In a join, the place behind gets the list, and joins its own replicas meanwhile.</summary>
+    /// <summary>
+    /// Assembles the file from a list of parts. In a join, the next server gets the list and joins its own replicas.
+    /// </summary>
     private async Task JoinAsync(PipeReader source, CancellationToken cancel)
     {
         var join = new PartJoin(_parts, _settings, _gate, bytes => StoreAsync(new(bytes), cancel));
@@ -198,7 +198,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             }
             finally
             {
-                // also after a failure: the server swallows the rest, so that the client gets to read why
+                // Advance even after a failure: the server drains the rest, so that the client can read the error.
                 bytes.AdvanceTo(read.Buffer.End);
             }
 
@@ -264,7 +264,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         if (_upload is not null)
             values[SumType] = _upload.Sum();
         _checks.Compare((ulong)_size, wanted => values[wanted], capability);
-        var answers = _next?.FinishAsync(cancel); // they sync their disks while this one syncs its own
+        var answers = _next?.FinishAsync(cancel); // The other servers sync in parallel with this one.
         var isAlone = _next is null && _stripes is null && IsHead;
         var record = new ReplicaRecord(
             capability.File,
@@ -293,8 +293,8 @@ public sealed partial class FileWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// The bytes are complete here. If they are not behind, or nobody is there to say what becomes of them, they go
-    /// again.
+    /// Checks that the downstream copies match the local one. Discards the local copy if they don't, or if the upstream
+    /// server has disconnected.
     /// </summary>
     private async Task AgreeAsync(ReplicaRecord record, Task<(FsId, PeerReplica)[]>? answers, CancellationToken cancel)
     {

@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// How the head of an upload ends it for all places: the directory accepts the bytes or not, and the others are told.
+/// Ends an upload on the head: commits it to the directory, and sends the outcome to the other locations.
 /// </summary>
 internal sealed class HeadCommit(
     DataServerParts parts,
@@ -14,10 +14,10 @@ internal sealed class HeadCommit(
     IFilesystemGate gate
 )
 {
-    /// <summary>Places that have not got their stripes: whatever they have is of no use.</summary>
+    /// <summary>The locations that did not receive their stripes and must drop what they have.</summary>
     public ImmutableArray<FsId> Lost { get; set; } = [];
 
-    /// <summary>The others are told what the directory said; if it said nothing, they find out by themselves.</summary>
+    /// <summary>Commits and notifies the other servers. If the outcome is unknown, they query it later.</summary>
     public async Task CommitAsync(FilesystemProtocol.Finish upload)
     {
         try
@@ -32,16 +32,16 @@ internal sealed class HeadCommit(
         }
     }
 
-    /// <summary>Nobody waits for the others. What those have that are lost is of no use.</summary>
+    /// <summary>Sends the outcome in the background. Lost locations always drop their data.</summary>
     public void Settle(Settlement settlement) => _ = SettleAsync(settlement);
 
-    /// <summary>Returns when the others are told, or can't be.</summary>
+    /// <summary>Completes when all other servers have been notified or are unreachable.</summary>
     public Task SettleAsync(Settlement settlement) =>
         Task.WhenAll(
             here.Others.Select(other => TellAsync(other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement))
         );
 
-    /// <summary>EIO unless another place has stored the same as this one.</summary>
+    /// <summary>Throws EIO unless another location stored the same size and checksum as this one.</summary>
     public static void Compare(PeerReplica other, ReplicaRecord mine, FsId fs)
     {
         if (

@@ -3,29 +3,29 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>The bytes of a file as one data server gives them, wherever they come from. Not thread-safe.</summary>
+/// <summary>A file's contents as a data server reads them, from local or remote copies. Not thread-safe.</summary>
 internal interface IFileBytes : IAsyncDisposable
 {
-    /// <summary>What is known of the file.</summary>
+    /// <summary>The file's stored metadata.</summary>
     ReplicaRecord Record { get; }
 
     long Length { get; }
 
-    /// <summary>The bytes come from the disk of this server alone.</summary>
+    /// <summary>Whether all data comes from this server's own disk.</summary>
     bool IsOwn { get; }
 
-    /// <summary>Each block is checked when it is read, so the checksum of the whole need not be.</summary>
+    /// <summary>Whether each block is verified on read, making the file checksum check unnecessary.</summary>
     bool ChecksBlocks { get; }
 
     /// <summary>
-    /// Reads from the offset; never less than one byte. <see cref="EosException"/>, EIO, when nobody has it.
+    /// Reads at least one byte at the offset. Throws <see cref="EosException"/> with EIO if no copy has it.
     /// </summary>
     ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
 
-    /// <summary>All bytes were read and they are wrong: goes on with others, or throws the failure.</summary>
+    /// <summary>Switches to another copy after a file checksum mismatch, or throws the failure.</summary>
     Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel);
 
-    /// <summary>All bytes are read and they are wrong, too late to take others.</summary>
+    /// <summary>Reports a file checksum mismatch found too late to switch copies.</summary>
     void IsWrong(EosException failure);
 
     EosException Broken(string why);

@@ -5,21 +5,20 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The data servers of other nodes, as a data server uses them: with the capability that it was given itself. All
-/// failures are <see cref="PeerFault"/>.
+/// A data server's client for other data servers, authorized by the capability that it received. All failures throw
+/// <see cref="PeerFault"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeers : IDisposable
 {
-    /// <summary>A server that neither takes nor gives anything for so long counts as dead.</summary>
+    /// <summary>The idle timeout after which another server is considered dead.</summary>
     TimeSpan Patience { get; }
 
     /// <summary>
-    /// Sends bytes to the place of that number in the chain; returns when it has them, and all after it, on stable
-    /// storage.
+    /// Sends data to a location in the chain. Completes when it is durable there and on all later locations.
     /// </summary>
-    /// <param name="size">How many there will be; null: nobody knows yet.</param>
-    /// <param name="write">Writes them; called when the place, and all after it, take bytes.</param>
+    /// <param name="size">The total size, or null if unknown.</param>
+    /// <param name="write">Writes the data. Called once the location and all later ones are ready.</param>
     Task<PeerReplica> StoreAsync(
         ChainGrant to,
         ulong? size,
@@ -28,7 +27,7 @@ public interface IPeers : IDisposable
         CancellationToken cancel
     );
 
-    /// <summary>The same for all bytes of a small upload, which may travel together with those of others.</summary>
+    /// <summary>Sends a complete small upload, which may be batched with others.</summary>
     internal Task<PeerReplica> StoreSmallAsync(
         ChainGrant to,
         ReadOnlyMemory<byte> bytes,
@@ -36,47 +35,47 @@ public interface IPeers : IDisposable
         CancellationToken cancel
     ) => StoreAsync(to, (ulong)bytes.Length, (stream, end) => stream.WriteAsync(bytes, end).AsTask(), modified, cancel);
 
-    /// <summary>Says what has become of the upload whose bytes that place holds.</summary>
+    /// <summary>Sends an upload's outcome to a location that holds its data.</summary>
     Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel);
 
-    /// <summary>The bytes of that place's replica from an offset to the end.</summary>
+    /// <summary>Reads a location's replica from an offset to the end.</summary>
     Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel);
 
-    /// <summary>A part of that place's replica. Damage behind the part does not disturb it.</summary>
+    /// <summary>Reads a range of a location's replica. Damage after the range has no effect.</summary>
     internal Task<IPeerBytes> ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
         ReadAsync(from, part.First, cancel);
 
-    /// <summary>Has the place keep its stripe open for reads with this pin, until the result is disposed.</summary>
-    /// <returns>Null: the protocol has no pins.</returns>
+    /// <summary>Keeps a location's stripe open for reads with this pin, until the result is disposed.</summary>
+    /// <returns>Null if the protocol does not support pins.</returns>
     internal Task<IDisposable?> PinAsync(ChainGrant at, CancellationToken cancel) =>
         Task.FromResult<IDisposable?>(null);
 
-    /// <summary>Which stripe that place has, if its disk knows it; no byte of it is read.</summary>
+    /// <summary>Returns the index of a location's stripe, if known, without reading its data.</summary>
     Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel);
 }
 
-/// <summary>Bytes that come from another data server, in order.</summary>
+/// <summary>A sequential stream of bytes from another data server.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeerBytes : IDisposable
 {
-    /// <summary>The modification time that the server has of the file.</summary>
+    /// <summary>The file's modification time on that server.</summary>
     Instant Modified { get; }
 
-    /// <summary>Which stripe of the file they are; null: they are the file's own.</summary>
+    /// <summary>The stripe index, or null if the bytes are the file itself.</summary>
     int? Stripe { get; }
 
-    /// <summary>Blocks that the server knows to be holes. They arrive as zeros.</summary>
+    /// <summary>The blocks that the server reports as holes. They arrive as zeros.</summary>
     internal BlockHoles Holes => BlockHoles.None;
 
-    /// <summary>0 at the end. <see cref="PeerFault"/>: the server is gone, or silent for too long.</summary>
+    /// <summary>Returns 0 at the end. Throws <see cref="PeerFault"/> if the server disconnects or times out.</summary>
     ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel);
 }
 
-/// <summary>What another data server says that it has stored.</summary>
+/// <summary>The size and checksum that another data server reports having stored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PeerReplica(ulong Size, Checksum? Checksum);
 
-/// <summary>A filesystem of another node could not do its part: which one, the errno and a text for people.</summary>
+/// <summary>A failure of a filesystem on another node, with its fsid, errno and message.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerFault(FsId fs, Errno why, string text, Exception? inner = null) : IOException(text, inner)
 {

@@ -4,14 +4,14 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Bytes of a client that may be slow, but not silent: each single wait for them is limited. A limit of the average
-/// rate leaves a client that dies after many bytes connected for hours.
+/// Reads a client's data with a timeout on each read, so slow clients are fine but idle ones fail. A limit on the
+/// average rate would keep a client that dies after a large transfer connected for hours.
 /// </summary>
 internal sealed class IdleTimeoutReader(PipeReader bytes, TimeSpan timeout, CancellationToken cancel) : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
 
-    /// <exception cref="EosException">ETIMEDOUT: nothing has come for too long.</exception>
+    /// <exception cref="EosException">ETIMEDOUT if no data arrived within the timeout.</exception>
     public async ValueTask<ReadResult> ReadAsync()
     {
         try

@@ -3,15 +3,15 @@ using Eos.Fst;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Whole reads and uploads at this node's data server, for clients that have come to another port. The capability
-/// counts as at the data port.
+/// Runs whole-file reads and uploads on this node's data server for clients of other endpoints. Capabilities are
+/// validated as on the data port.
 /// </summary>
 internal sealed class LocalTransfers(DataServer files, HandleServer handles)
 {
-    /// <summary>Books the file in <see cref="OpenFileBudget"/>, or throws.</summary>
+    /// <summary>Reserves resources for the file in <see cref="OpenFileBudget"/>, or throws.</summary>
     public delegate IDisposable? TakeShare(ChainGrant grant);
 
-    /// <returns>What <paramref name="read"/> gives; the default if this node can't serve the file.</returns>
+    /// <returns>The result of <paramref name="read"/>, or the default if this node can't serve the file.</returns>
     public async Task<T?> ReadAsync<T>(
         string capability,
         TakeShare takeShare,
@@ -35,11 +35,11 @@ internal sealed class LocalTransfers(DataServer files, HandleServer handles)
         }
     }
 
-    /// <summary>Refused if the upload does not begin on this node. Nothing has happened then.</summary>
+    /// <summary>Validates a write capability. Fails without side effects if this node is not the head.</summary>
     public TransferOutcome<Admission> AdmitWrite(string capability) =>
         files.Admit(capability, CapabilityOperation.Write, null);
 
-    /// <returns>The closed file, or why it is not stored.</returns>
+    /// <returns>The closed handle, or the error.</returns>
     public async Task<TransferOutcome<FileHandle>> WriteAsync(
         Admission to,
         TakeShare takeShare,

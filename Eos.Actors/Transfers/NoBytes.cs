@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>An empty file that no upload has made, as by `touch`. No disk has it, and any server serves it.</summary>
+/// <summary>An empty file created without an upload, as by <c>touch</c>. Any server can serve it.</summary>
 internal sealed class NoBytes(Capability capability) : IFileBytes
 {
     public ReplicaRecord Record { get; } =

@@ -5,8 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Makes an upload of stored files, so that their bytes pass through no gateway or client.</summary>
-/// <param name="write">Takes the next bytes of the upload.</param>
+/// <summary>Assembles an upload from stored files, without passing their data through a gateway or client.</summary>
+/// <param name="write">Appends bytes to the upload.</param>
 internal sealed class PartJoin(
     DataServerParts server,
     TransferSettings settings,
@@ -14,14 +14,14 @@ internal sealed class PartJoin(
     Func<ReadOnlyMemory<byte>, Task> write
 )
 {
-    /// <summary>Of the capabilities for 10 000 parts.</summary>
+    /// <summary>Enough for the capabilities of 10,000 parts.</summary>
     private const int MaxListBytes = 32 << 20;
 
     private const int PullBytes = 1 << 20;
 
     private readonly ArrayBufferWriter<byte> _list = new();
 
-    /// <summary>Names the parts, by a capability to read in each line.</summary>
+    /// <summary>The part list, with one read capability per line.</summary>
     public ReadOnlyMemory<byte> List => _list.WrittenMemory;
 
     public Task AddToListAsync(ReadOnlySequence<byte> bytes)
@@ -42,7 +42,7 @@ internal sealed class PartJoin(
                 : throw new EosException(refusal.Why, refusal.Text),
         ];
 
-    /// <summary>Reads a part wherever it lies, and verifies it. EXDEV: it can't be read from here.</summary>
+    /// <summary>Reads a part from any location and verifies it. Fails with EXDEV if it is unreadable.</summary>
     public async Task PullAsync(ChainGrant part, CancellationToken cancel)
     {
         var (path, content) = (part.Capability.Path, part.Capability.Content);
@@ -68,7 +68,7 @@ internal sealed class PartJoin(
             throw new EosException(Errno.CrossDevice, $"{path} does not have its checksum");
     }
 
-    /// <summary>Every byte is read and checked, also where the disk shares it. EXDEV: the part is not here.</summary>
+    /// <summary>Appends a local part, verifying even shared blocks. Fails with EXDEV if it is not local.</summary>
     public async Task AppendAsync(IResumableUpload upload, Capability part)
     {
         using var bytes = Open(gate.Disk, part);
@@ -90,7 +90,7 @@ internal sealed class PartJoin(
         }
     }
 
-    /// <summary>With any other errno, the client would blame the filesystem of the upload and avoid it.</summary>
+    /// <summary>Maps source errors to EXDEV, so that the client doesn't blame the target filesystem.</summary>
     private static async Task<T> FromSourceAsync<T>(Task<T> read)
     {
         var (value, error) = await TransferStep.Run(read);

@@ -4,10 +4,10 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Signs the capability of each request to another server again, with a fresh expiry. The life of a capability limits
-/// the time to begin a transfer; one that has begun may need other servers days later.
+/// Re-signs the capability of each request to another server with a fresh expiry. The lifetime only limits when a
+/// transfer may begin, and a running transfer may need other servers days later.
 /// </summary>
-/// <remarks>Only for capabilities that this server has admitted.</remarks>
+/// <remarks>Use only with capabilities that this server has validated.</remarks>
 internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, IClock clock) : IPeers
 {
     public TimeSpan Patience => peers.Patience;

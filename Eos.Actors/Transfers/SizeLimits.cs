@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>How large a capability lets a file grow.</summary>
+/// <summary>Enforces the max file size and the quota that a capability specifies.</summary>
 internal static class SizeLimits
 {
-    /// <exception cref="EosException">EFBIG, EDQUOT.</exception>
+    /// <exception cref="EosException">EFBIG above the max size, EDQUOT above the quota.</exception>
     public static void Check(Capability capability, ulong size)
     {
         if (capability.Content.MaxSize is > 0 and var max && size > max)

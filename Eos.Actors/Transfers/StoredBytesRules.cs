@@ -4,19 +4,19 @@ using Eos.Layouts;
 
 namespace Eos.Transfers;
 
-/// <summary>Whether a filesystem has what the directory says.</summary>
+/// <summary>Checks that a stored replica or stripe matches the file's metadata in the namespace.</summary>
 internal static class StoredBytesRules
 {
     /// <summary>
-    /// Why the bytes are broken, whatever their record says; null: they may be right. A capability says what the file
-    /// is; of a stripe follows from that how long it must be.
+    /// Returns why a replica or stripe is broken, or null if no mismatch is found. Compares its length on disk with its
+    /// record, and its record with the capability, which also determines the stripe length.
     /// </summary>
     public static string? WhyBroken(IStoredBytes stored, CapabilityContent content) =>
         (ulong)stored.Length != stored.Head.Size
             ? $"{stored.Length} bytes are on disk, {stored.Head.Size} were stored"
             : WhyBroken(stored.Head, content);
 
-    /// <summary>The same of bytes that are what their record says.</summary>
+    /// <summary>Returns how the record differs from the capability, or null. Does not check the data on disk.</summary>
     public static string? WhyBroken(ReplicaRecord record, CapabilityContent content)
     {
         if (content.Layout.IsCoded)

@@ -3,7 +3,7 @@ namespace Eos.Transfers;
 internal static class TaskEnd
 {
     /// <summary>
-    /// Waits until a task has ended, well or not. It stays in the caller's context, which the simulation depends on.
+    /// Waits for a task to end, ignoring errors. Resumes in the caller's context, as the simulation requires.
     /// </summary>
     public static async Task WhenEndedAsync(this Task task) =>
         await task.ConfigureAwait(

@@ -11,7 +11,7 @@ public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null
 {
     internal static readonly TransferRefusal WriteOnly = new(Errno.AccessDenied, "no permission to read");
 
-    /// <summary>Null for a fault of ours, and for what the client's own connection threw.</summary>
+    /// <summary>Converts an exception, or returns null for internal faults and client connection errors.</summary>
     public static TransferRefusal? FromFailure(Exception failure) =>
         failure switch
         {
@@ -22,27 +22,26 @@ public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null
         };
 
     /// <summary>
-    /// What a client is told when a disk or another data server has failed: an error of the server, whatever errno it
-    /// came with. Only the namespace says "no such file" and "not allowed": a program that synchronises would delete
-    /// its own copy.
+    /// Maps the errno of a failed disk or peer to a server error for the client. Only the namespace may return "no such
+    /// file" or "permission denied", because a sync tool would then delete its own copy.
     /// </summary>
     internal static Errno OfStorage(Errno why) =>
         why switch
         {
             Errno.NoSpace or Errno.QuotaExceeded or Errno.FileTooLarge or Errno.Busy => why,
-            Errno.Stale => Errno.Busy, // the same open is stored already
+            Errno.Stale => Errno.Busy, // The same open is already stored.
             Errno.TryAgain or Errno.NoDevice or Errno.ReadOnly => why,
             Errno.Communication or Errno.NoNetwork or Errno.NetworkUnreachable => why,
-            Errno.TimedOut => Errno.Communication, // ETIMEDOUT would blame the client
+            Errno.TimedOut => Errno.Communication, // ETIMEDOUT would blame the client.
             _ => Errno.InputOutput,
         };
 }
 
-/// <summary>What a step of a transfer gives, or why it gives nothing.</summary>
+/// <summary>The result of a transfer step: a value or an error.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TransferOutcome<T>(T? Value, TransferRefusal? Refusal);
 
-/// <summary>Turns failures that may happen into values; faults stay exceptions.</summary>
+/// <summary>Runs a transfer step and returns expected failures as values. Other exceptions propagate.</summary>
 internal static class TransferStep
 {
     public static async Task<TransferOutcome<T>> Run<T>(Task<T> step)
@@ -69,7 +68,7 @@ internal static class TransferStep
         }
     }
 
-    /// <summary>Null: it is done.</summary>
+    /// <summary>Returns null if the step succeeds.</summary>
     public static async Task<TransferRefusal?> Run(Task step)
     {
         try

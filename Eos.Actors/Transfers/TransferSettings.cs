@@ -3,13 +3,13 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>How bytes go, by whatever protocol. Sizes in bytes.</summary>
-/// <param name="BlockSize">What one read or write of a disk or a connection moves at most.</param>
-/// <param name="VerifyFirst">Files up to this size are checked before their first byte is sent.</param>
-/// <param name="PeerTimeout">How long another data server may be silent in the middle of a transfer.</param>
-/// <param name="CommitTimeout">How long an upload waits for the directory's answer.</param>
-/// <param name="ClientTimeout">How long a client may give no byte while the server waits for it.</param>
-/// <param name="Burst">What a transfer whose rate is limited may be ahead of it.</param>
+/// <summary>Settings for data transfers over any protocol. Sizes are in bytes.</summary>
+/// <param name="BlockSize">The max size of one read or write on a disk or connection.</param>
+/// <param name="VerifyFirst">The max size of a file that is verified before its first byte is sent.</param>
+/// <param name="PeerTimeout">How long another data server may be unresponsive during a transfer.</param>
+/// <param name="CommitTimeout">How long an upload waits for the directory's response.</param>
+/// <param name="ClientTimeout">How long the server waits for more data from a client.</param>
+/// <param name="Burst">How far a rate-limited transfer may run ahead of its limit.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransferSettings(
     int BlockSize,
@@ -20,10 +20,10 @@ public sealed record TransferSettings(
     TimeSpan Burst
 )
 {
-    /// <summary>A stripe that has not come for so long is computed from others.</summary>
+    /// <summary>How long to wait for a stripe before computing it from the other stripes.</summary>
     public required TimeSpan StripePatience { get; init; }
 
-    /// <summary>Reads `eos.http`, whose ports move most bytes.</summary>
+    /// <summary>Reads the settings from <c>eos.http</c>, since the HTTP ports carry most of the data.</summary>
     public static TransferSettings From(Settings http) =>
         new(
             (int)http.Bytes("block-size"),

@@ -5,16 +5,16 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>What a client says of the bytes that it uploads, to be compared with what arrives.</summary>
-/// <param name="Size">Bytes that must come; null if nobody said.</param>
-/// <param name="Sums">Checksums that the bytes must have.</param>
+/// <summary>The size and checksums that a client announces for an upload, to verify the received data.</summary>
+/// <param name="Size">The expected size in bytes, or null if none was announced.</param>
+/// <param name="Sums">The expected checksums.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
 {
-    /// <summary>How the refusal of bytes with another checksum begins.</summary>
+    /// <summary>The prefix of the error message for an upload with the wrong checksum.</summary>
     internal const string Mismatch = "checksum mismatch";
 
-    /// <summary>Options of EOS and XRootD that travel from the namespace to the data port.</summary>
+    /// <summary>The EOS and XRootD options that are forwarded from the namespace to the data port.</summary>
     public static readonly string[] OptionKeys =
     [
         "eos.checksum",
@@ -25,14 +25,15 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
     ];
 
     /// <summary>
-    /// Puts together what the capability, the protocol, and the options <c>eos.targetsize</c>, <c>eos.checksum</c> and
-    /// <c>cks.value</c> say.
+    /// Combines the expected values from the capability, the protocol, and the options <c>eos.targetsize</c>,
+    /// <c>eos.checksum</c> and <c>cks.value</c>.
     /// </summary>
-    /// <param name="option">The value of an option of the request; empty: it has none.</param>
-    /// <param name="sums">Checksums that the protocol itself brings.</param>
-    /// <param name="length">The same for the size; null: it does not say.</param>
-    /// <exception cref="EosException">EINVAL: malformed values, sizes that differ, and among the options a checksum
-    ///     type other than the file's layout has.</exception>
+    /// <param name="option">Returns the value of a request option, or an empty string if it is not set.</param>
+    /// <param name="sums">The checksums supplied by the protocol.</param>
+    /// <param name="length">The size supplied by the protocol, or null.</param>
+    /// <exception cref="EosException">
+    /// EINVAL for invalid values, conflicting sizes, or a checksum option of another type than the layout's.
+    /// </exception>
     public static UploadChecks Read(
         Capability capability,
         Func<string, string> option,
@@ -63,8 +64,8 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
     }
 
     /// <summary>
-    /// Refused with EINVAL when size or a checksum is not what was announced, or the size is outside the capability's
-    /// limits.
+    /// Throws EINVAL if the size or a checksum differs from the announced one, or the size is below the capability's
+    /// min size.
     /// </summary>
     internal void Compare(ulong size, Func<ChecksumType, Checksum> computed, Capability capability)
     {

@@ -4,7 +4,7 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Uplinks;
 
-/// <summary>The demands of all nodes for shaping, so that a node with an uplink gets one sum of the others.</summary>
+/// <summary>Sums traffic shaping demand, so that a disk-only node gets one total for all other nodes.</summary>
 internal sealed class DemandSums
 {
     private readonly Dictionary<string, (Instant At, ImmutableArray<Row> Rows)> _nodes = [];

@@ -6,35 +6,35 @@ using static Eos.Uplinks.UplinkProtocol;
 namespace Eos.Uplinks;
 
 /// <summary>
-/// The last reports of one run of a node, each with the number of the change that has brought it. The node keeps one,
-/// and every gateway a copy.
+/// Stores the latest filesystem reports of one node incarnation, each with its change number. The node keeps the
+/// ledger, and every gateway keeps a copy.
 /// </summary>
 internal sealed class DiskLedger(Incarnation node)
 {
-    /// <summary>Without a report: the filesystem is silent.</summary>
+    /// <summary>The latest entry of each filesystem. A null report means that it stopped reporting.</summary>
     private readonly Dictionary<FsId, (ulong Number, FsReport? Report)> _disks = [];
     private ulong _lastOfDisks;
     private ulong _lastOfSystem;
 
     public Incarnation Node => node;
 
-    /// <summary>The number of the last change.</summary>
+    /// <summary>The sequence number of the latest change.</summary>
     public ulong Last { get; private set; }
 
     public FsSystem System { get; private set; } = FsSystem.None;
 
-    /// <summary>All that have ever reported.</summary>
+    /// <summary>All filesystems that have ever reported.</summary>
     public IReadOnlyCollection<FsId> Filesystems => _disks.Keys;
 
-    /// <summary>Null: it is silent, or not known.</summary>
+    /// <summary>Returns the latest report, or null if the filesystem is unknown or stopped reporting.</summary>
     public FsReport? Find(FsId fs) => _disks.GetValueOrDefault(fs).Report;
 
-    /// <param name="report">Null: it is silent.</param>
+    /// <param name="report">Null if the filesystem stopped reporting.</param>
     public void Set(FsId fs, FsReport? report) => Put(fs, report, ++Last);
 
     public void Set(FsSystem system) => Put(system, ++Last);
 
-    /// <summary>What somebody lacks who knows the changes up to that number.</summary>
+    /// <summary>Returns a report with all changes after the given change number.</summary>
     public NodeReport Since(ulong number, Instant clock)
     {
         var report = new NodeReport(node, number, Last, clock) { System = _lastOfSystem > number ? System : null };
@@ -48,7 +48,7 @@ internal sealed class DiskLedger(Incarnation node)
         };
     }
 
-    /// <summary>False: it has nothing new, or builds on changes that are not known here.</summary>
+    /// <summary>Applies a report. Returns false if it has nothing new or depends on changes that are missing.</summary>
     public bool Apply(NodeReport report)
     {
         if (report.From > Last || report.To <= Last)
@@ -63,7 +63,7 @@ internal sealed class DiskLedger(Incarnation node)
         return true;
     }
 
-    /// <summary>The same with the old objects of what has not changed, which the collector need not move.</summary>
+    /// <summary>Returns an equal report that reuses stored objects where possible, to reduce GC work.</summary>
     public NodeReport Share(NodeReport report) =>
         report.Changed.IsEmpty || report.To <= Last
             ? report

@@ -5,27 +5,27 @@ using System.Text;
 namespace Eos.Uplinks;
 
 /// <summary>
-/// The two gateways of a node. Each node ranks all by a hash of both places, so that nodes spread evenly and a new
-/// gateway takes only its share. One that does not answer goes to the end for a while.
+/// Selects the two gateways of a node. Gateways are ranked by a hash of both addresses, so that nodes spread evenly and
+/// a new gateway takes only its share. An unresponsive gateway is temporarily ranked last.
 /// </summary>
 internal sealed class GatewayChoice(string self)
 {
     private const int Wanted = 2;
 
-    /// <summary>Heartbeats in a row without a receipt after which another gateway is tried.</summary>
+    /// <summary>The number of consecutive unacknowledged heartbeats after which another gateway is tried.</summary>
     private const int MaxUnanswered = 2;
 
-    /// <summary>Heartbeats for which it stays behind the others.</summary>
+    /// <summary>The number of heartbeats for which an unresponsive gateway is ranked last.</summary>
     private const int Rest = 60;
 
     private readonly Dictionary<string, long> _restsUntil = [];
     private ImmutableArray<string> _known = [];
     private long _heartbeats;
 
-    /// <summary>The better one first.</summary>
+    /// <summary>The selected gateways, in order of preference.</summary>
     public ImmutableArray<Gateway> Chosen { get; private set; } = [];
 
-    /// <summary>Where requests go; null: no gateway is known.</summary>
+    /// <summary>The gateway that receives requests, or null if no gateway is known.</summary>
     public Gateway? Best => Chosen.FirstOrDefault(gateway => gateway.Answers) ?? Chosen.FirstOrDefault();
 
     public void Know(ImmutableArray<string> places)
@@ -36,7 +36,7 @@ internal sealed class GatewayChoice(string self)
         Choose();
     }
 
-    /// <summary>Before each periodic heartbeat.</summary>
+    /// <summary>Updates the selection. Called before each periodic heartbeat.</summary>
     public void Tick()
     {
         _heartbeats++;
@@ -51,7 +51,7 @@ internal sealed class GatewayChoice(string self)
             gateway.Unanswered++;
     }
 
-    /// <summary>Notes a receipt. Null: that gateway is not chosen any more.</summary>
+    /// <summary>Records a receipt and returns its gateway, or null if that gateway is no longer selected.</summary>
     public Gateway? Answered(string place)
     {
         _restsUntil.Remove(place);
@@ -74,15 +74,15 @@ internal sealed class GatewayChoice(string self)
     {
         public string Place => place;
 
-        /// <summary>It has answered the last heartbeat whose time is over.</summary>
+        /// <summary>Whether the gateway acknowledged the last heartbeat within its interval.</summary>
         public bool Answers { get; set; }
 
         public int Unanswered { get; set; }
 
-        /// <summary>The number of the node's last change that it was sent; null: nothing was.</summary>
+        /// <summary>The number of the last change sent to the gateway, or null if none was sent.</summary>
         public ulong? Sent { get; set; }
 
-        /// <summary>The number of the heartbeat that has last filled a gap: earlier ones still show that gap.</summary>
+        /// <summary>The last heartbeat that filled a gap. Receipts for earlier ones still show that gap.</summary>
         public ulong FilledAt { get; set; }
     }
 }

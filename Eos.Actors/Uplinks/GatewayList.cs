@@ -4,14 +4,14 @@ using Eos.Roster;
 
 namespace Eos.Uplinks;
 
-/// <summary>The gateways that run.</summary>
-/// <param name="Places">`host:port` of their remoting.</param>
-/// <param name="HasOld">One of them knows no uplinks, and sees only the disks of members.</param>
+/// <summary>The list of running gateways.</summary>
+/// <param name="Places">Their remoting addresses, as <c>host:port</c>.</param>
+/// <param name="HasOld">Whether any gateway predates uplinks and sees only the disks of cluster members.</param>
 internal sealed record GatewayList(ImmutableArray<string> Places, bool HasOld)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A gateway counts when its run has written its node info.</summary>
+    /// <summary>Lists the gateways whose current incarnation has written its node info.</summary>
     public static GatewayList From(RosterState roster)
     {
         var infos = roster.Running.Where(info => roster.Gateways.Contains(info.Place)).ToList();
@@ -21,7 +21,7 @@ internal sealed record GatewayList(ImmutableArray<string> Places, bool HasOld)
         );
     }
 
-    /// <summary>Asks the group. None: no gateway runs, or the group does not answer.</summary>
+    /// <summary>Reads the list from the metadata store. It is empty if the store does not respond.</summary>
     public static async Task<GatewayList> ReadAsync(ClusterLook look) =>
         await look.TakeAsync(Timeout).ConfigureAwait(false) is { } picture
             ? From(RosterState.From(picture))

@@ -16,12 +16,12 @@ using PubSub = Akka.Cluster.Tools.PublishSubscribe;
 
 namespace Eos.Uplinks;
 
-/// <summary>What the hub of a gateway works with.</summary>
-/// <param name="Others">Where the other gateways are.</param>
-/// <param name="Look">Reads the group; null: it does not answer in that time.</param>
-/// <param name="ReadIndex">Reads an index for a node that does not reach the leader.</param>
-/// <param name="Holds">Whether the session of this node holds.</param>
-/// <param name="Linked">Gets the nodes that run.</param>
+/// <summary>The dependencies of a gateway's hub.</summary>
+/// <param name="Others">Returns the addresses of the other gateways.</param>
+/// <param name="Look">Reads the cluster state from the metadata store, or returns null on timeout.</param>
+/// <param name="ReadIndex">Reads an index for a node that cannot reach the leader.</param>
+/// <param name="Holds">Checks whether this node's session is valid.</param>
+/// <param name="Linked">The set of running nodes, which the hub updates.</param>
 internal sealed record HubParts(
     UplinkSettings Settings,
     Func<IEnumerable<Address>> Others,
@@ -36,27 +36,27 @@ internal sealed record HubParts(
 
     public IActorRef Directories { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Tells when the configuration has changed.</summary>
+    /// <summary>The actor that publishes configuration changes.</summary>
     public IActorRef Instance { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Of publish/subscribe.</summary>
+    /// <summary>The publish/subscribe mediator.</summary>
     public IActorRef Mediator { get; init; } = ActorRefs.Nobody;
 }
 
 /// <summary>
-/// Beside each gateway: answers the heartbeats of nodes with uplinks, and tells its view and the other gateways what
-/// has changed. A node runs while any gateway hears it. Requests, orders and their answers pass the hub of a gateway
-/// that the node is linked to. Path: `/user/uplink-hub`.
+/// Runs on each gateway, acknowledges the heartbeats of disk-only nodes, and forwards changes to the local view and the
+/// other gateways. A node is online while any gateway receives its heartbeats. Requests, orders and responses pass
+/// through the hub of a gateway that the node is linked to. Path: <c>/user/uplink-hub</c>.
 /// </summary>
 internal sealed class HubActor : ReceiveActor, IWithTimers
 {
-    /// <summary>Nodes and filesystems in one message, which stays far below the largest frame.</summary>
+    /// <summary>The max number of nodes and filesystems per relay, to stay well below the frame limit.</summary>
     private const int MaxInRelay = 2_000;
 
     private readonly HubParts _parts;
     private readonly Dictionary<Incarnation, HubNode> _nodes = [];
 
-    /// <summary>Nodes whose gaps were asked for since the last turn.</summary>
+    /// <summary>The nodes whose missing changes were requested since the last tick.</summary>
     private readonly HashSet<Incarnation> _asked = [];
     private readonly DemandSums _demands = new();
     private readonly ReturnWays _returns;
@@ -90,7 +90,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>What a client publishes comes from its tunnel below `/system`, or from nobody.</summary>
+    /// <summary>Whether the sender is a node. Client messages come from <c>/system</c> or have no sender.</summary>
     private bool IsFromNode => Sender.Path.Elements is ["user" or "temp", ..];
 
     public static Props Props(HubParts parts) => Akka.Actor.Props.Create(() => new HubActor(parts));
@@ -129,7 +129,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         Answer(node, node.Lacks(_shares), gapAt: node.Ledger.Last < report.To ? heartbeat.Number : 0);
     }
 
-    /// <summary>A gateway without a session is silent, so that its nodes go to others.</summary>
+    /// <summary>Sends a receipt only with a valid session, so that nodes otherwise switch gateways.</summary>
     private void Answer(HubNode node, NodeRows? rows, ulong gapAt)
     {
         if (_parts.Holds())
@@ -162,7 +162,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             Sender.Tell(new Gaps(gaps.ToImmutable()));
     }
 
-    /// <summary>What another gateway has relayed need not be relayed again.</summary>
+    /// <summary>Applies a report from another gateway and marks it as already relayed.</summary>
     private void ApplyRelayed(HubNode node, NodeReport report)
     {
         Apply(node, report);
@@ -218,7 +218,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         Look();
     }
 
-    /// <summary>What the other gateways were not told yet.</summary>
+    /// <summary>Returns the changes not yet relayed to the other gateways, and marks them as relayed.</summary>
     private NodeReport NextOf(HubNode node)
     {
         var report = node.Since(node.Relayed, _parts.Clock.Now);
@@ -250,7 +250,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             yield return new Relay(some.DrainToImmutable());
     }
 
-    /// <param name="relayed">The number of the last change that the other gateways should know.</param>
+    /// <param name="relayed">The number of the last change that the other gateways should already have.</param>
     private HubNode Add(Incarnation run, ulong relayed)
     {
         var node = _nodes[run] = new HubNode(run, ActorAt(Context.System, run.Place, UplinkName)) { Relayed = relayed };
@@ -267,7 +267,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         Context.GetLogger().Info("the node {0} {1}", node.Name, why);
     }
 
-    /// <summary>Only while nodes call here.</summary>
+    /// <summary>Reads the cluster state, but only while some node sends heartbeats to this hub.</summary>
     private void Look()
     {
         _isWoken = _isLooking;

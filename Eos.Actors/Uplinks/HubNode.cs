@@ -5,45 +5,45 @@ using static Eos.Uplinks.UplinkProtocol;
 
 namespace Eos.Uplinks;
 
-/// <summary>What a gateway knows of one run of a node with an uplink, from the node or from other gateways.</summary>
+/// <summary>A gateway's state for one incarnation of a disk-only node, from direct or relayed reports.</summary>
 internal sealed class HubNode(Incarnation node, IActorRef uplink)
 {
     private (RowShares? Shares, int Filesystems, ulong Digest) _due;
 
-    /// <summary>The hubs that have spoken of it in this interval.</summary>
+    /// <summary>The hubs that relayed reports of the node in the current interval.</summary>
     private readonly List<IActorRef> _relays = [];
 
     public DiskLedger Ledger { get; } = new(node);
 
-    /// <summary>The run as views name it.</summary>
+    /// <summary>The name of the incarnation, as used in views.</summary>
     public string Name { get; } = node.ToString();
 
     public IActorRef Uplink => uplink;
 
-    /// <summary>Intervals since anybody has spoken of it.</summary>
+    /// <summary>The number of intervals since the last direct or relayed report.</summary>
     public int Silence { get; set; }
 
-    /// <summary>How far its clock is ahead of this node's.</summary>
+    /// <summary>How far the node's clock is ahead of the local clock.</summary>
     public TimeSpan Ahead { get; set; }
 
-    /// <summary>The number of the last change that the other gateways were told.</summary>
+    /// <summary>The number of the last change relayed to the other gateways.</summary>
     public ulong Relayed { get; set; }
 
-    /// <summary>The sender of its last heartbeat; null: none has come here for some intervals.</summary>
+    /// <summary>The sender of the last heartbeat, or null if none has arrived for several intervals.</summary>
     public IActorRef? Caller { get; set; }
 
-    /// <summary>Intervals since that heartbeat.</summary>
+    /// <summary>The number of intervals since the last direct heartbeat.</summary>
     public int CallerSilence { get; set; }
 
-    /// <summary>Of the rows that it had then.</summary>
+    /// <summary>The digest of the node's configuration rows, from its last heartbeat.</summary>
     public ulong Digest { get; set; }
 
-    /// <summary>The hub that passes orders on to it; null: they go directly.</summary>
+    /// <summary>The hub that forwards orders to the node, or null if they are sent directly.</summary>
     public IActorRef? Via { get; private set; }
 
     public void NoteRelay(IActorRef hub) => _relays.Add(hub);
 
-    /// <summary>Once in an interval. A way stays while it works. Returns whether it has changed.</summary>
+    /// <summary>Chooses the route once per interval, keeping one that works. Returns whether it changed.</summary>
     public bool ChooseWay()
     {
         var before = Via;
@@ -57,7 +57,7 @@ internal sealed class HubNode(Incarnation node, IActorRef uplink)
 
     public NodeReport Since(ulong number, Instant now) => Ledger.Since(number, now + Ahead);
 
-    /// <summary>Its rows, unless it has them.</summary>
+    /// <summary>Returns the node's configuration rows, or null if it is up to date or they are not loaded.</summary>
     public NodeRows? Lacks(RowShares? shares)
     {
         if (shares is null)

@@ -9,17 +9,17 @@ namespace Eos.Uplinks;
 
 /// <summary>
 /// Reads the indexes of the metadata store for a filesystem. A disk-only node may reach a gateway but not the leader,
-/// or the reverse, so it changes between both routes whenever a read fails. Thread-safe.
+/// or the reverse, so the reader switches routes whenever a read fails. Thread-safe.
 /// </summary>
-/// <param name="readDirectly">Asks the leader.</param>
-/// <param name="uplink">Null: the node is a cluster member, and has only the direct route.</param>
+/// <param name="readDirectly">Queries the leader.</param>
+/// <param name="uplink">Null on a cluster member, which has only the direct route.</param>
 internal sealed class IndexReader(Func<IQuestion, TimeSpan?, Task<IAnswer>> readDirectly, IActorRef? uplink)
 {
     private static readonly KvClient.Unknown Unanswered = new("no gateway has answered in time");
 
     private volatile bool _usesGateway;
 
-    /// <summary>The gateway's side. A read that fails gets no entry in the response.</summary>
+    /// <summary>Serves a read on the gateway. A failed read has no entry in the response.</summary>
     public static async Task<Answers> RelayAsync(Requests requests, Func<ScanIndex, Task<IAnswer>> read) =>
         requests.Questions is [var item]
         && KvWire.DecodeQuestion(item.Bytes) is ScanIndex scan
@@ -27,7 +27,7 @@ internal sealed class IndexReader(Func<IQuestion, TimeSpan?, Task<IAnswer>> read
             ? new Answers([], [new Fate(item.Number, FateKind.Done, KvWire.Encode(rows), "", "")])
             : new Answers([], []);
 
-    /// <summary>Any answer but <see cref="IndexRows"/> is a failure, and the caller tries again later.</summary>
+    /// <summary>Reads an index. Only <see cref="IndexRows"/> is a success; the caller retries otherwise.</summary>
     public async Task<IAnswer> ReadAsync(ScanIndex scan, TimeSpan timeout)
     {
         var usesGateway = _usesGateway;
@@ -38,7 +38,7 @@ internal sealed class IndexReader(Func<IQuestion, TimeSpan?, Task<IAnswer>> read
         return answer;
     }
 
-    /// <summary>The request is that of the store's own endpoint, which an older gateway decodes and ignores.</summary>
+    /// <summary>Uses the metadata store's own request type, which older gateways decode and ignore.</summary>
     private async Task<IAnswer> AskGatewayAsync(ScanIndex scan, TimeSpan timeout)
     {
         try

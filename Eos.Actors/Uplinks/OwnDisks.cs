@@ -5,11 +5,11 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Uplinks;
 
-/// <summary>The filesystems of a node with an uplink: enters in the ledger what their reports change.</summary>
-/// <param name="interval">Between two reports of a filesystem.</param>
+/// <summary>Tracks the filesystems of a disk-only node and records changes from their reports in the ledger.</summary>
+/// <param name="interval">The time between two reports of a filesystem.</param>
 internal sealed class OwnDisks(Incarnation node, TimeSpan interval)
 {
-    /// <summary>A filesystem that has left out so many reports hangs, or has stopped.</summary>
+    /// <summary>The number of missed reports after which a filesystem is considered hung or stopped.</summary>
     private const int MaxMissed = 2;
 
     private readonly Dictionary<FsId, (IActorRef Actor, Instant Heard)> _disks = [];
@@ -17,15 +17,15 @@ internal sealed class OwnDisks(Incarnation node, TimeSpan interval)
 
     public DiskLedger Ledger { get; } = new(node);
 
-    /// <summary>The number of the change from which on the ledger names all filesystems.</summary>
+    /// <summary>The first change number at which the ledger includes all filesystems.</summary>
     public ulong CompleteSince { get; private set; }
 
-    /// <summary>Null: no such filesystem has reported.</summary>
+    /// <summary>Returns the actor of a filesystem, or null if the filesystem has not reported.</summary>
     public IActorRef? ActorOf(FsId fs) => _disks.GetValueOrDefault(fs).Actor;
 
-    /// <param name="now">By a clock that never jumps.</param>
-    /// <param name="isWanted">It counts as a change even if only its time is new.</param>
-    /// <returns>Whether gateways must know at once.</returns>
+    /// <param name="now">The current time on a monotonic clock.</param>
+    /// <param name="isWanted">Whether to record a change even if only the report's time is new.</param>
+    /// <returns>Whether the gateways must be notified immediately.</returns>
     public bool Hear(FsReport report, IActorRef actor, Instant now, bool isWanted)
     {
         var fs = report.Identity.Id;
@@ -58,6 +58,6 @@ internal sealed class OwnDisks(Incarnation node, TimeSpan interval)
             != (now.Identity, now.Status, now.Health, now.Incarnation)
         || !before.Missing.SequenceEqual(now.Missing)
         || !before.Broken.SequenceEqual(now.Broken)
-        // a filesystem says that it has no replica until its sweep has counted
+        // A filesystem reports zero replicas until its sweep has counted them.
         || (before.Usage.Replicas == 0 && now.Usage.Replicas > 0);
 }

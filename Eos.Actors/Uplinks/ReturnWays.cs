@@ -4,17 +4,17 @@ using Eos.Kernel;
 namespace Eos.Uplinks;
 
 /// <summary>
-/// Has answers go back through the hub that has passed their question on: the asker and who answers may not reach each
-/// other. Each asker gets a child of the hub that stands for it.
+/// Routes responses back through the hub that forwarded the request, because the caller and the responder may not reach
+/// each other. Each caller gets a proxy, which is a child actor of the hub.
 /// </summary>
 internal sealed class ReturnWays(IActorContext hub, IClock clock)
 {
-    /// <summary>Longer than anybody waits before he asks again, or gives up.</summary>
+    /// <summary>The idle timeout of a proxy. It is longer than any caller waits before retrying or giving up.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<IActorRef, (IActorRef Proxy, Instant Used)> _ways = [];
 
-    /// <summary>The sender to give instead of the asker.</summary>
+    /// <summary>Returns the proxy to use as the sender in place of the caller.</summary>
     public IActorRef To(IActorRef asker)
     {
         var proxy = _ways.TryGetValue(asker, out var way) ? way.Proxy : hub.ActorOf(Proxy.For(asker));

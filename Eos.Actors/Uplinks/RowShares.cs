@@ -13,8 +13,8 @@ using Row = System.Collections.Generic.KeyValuePair<string, string>;
 namespace Eos.Uplinks;
 
 /// <summary>
-/// One version of the group's configuration, divided among the nodes with uplinks. All get the format, the keys, the
-/// members of the group, spaces, drains and shaping; each gets its own node info and its own filesystems. Immutable.
+/// Splits one version of the configuration among the disk-only nodes. All get the format, keys, members of the metadata
+/// store, spaces, drains and traffic shaping; each also gets its own node info and filesystems. Immutable.
 /// </summary>
 internal sealed class RowShares
 {
@@ -68,7 +68,7 @@ internal sealed class RowShares
     private static uint? NumberOf(string key) =>
         uint.TryParse(key.Split('#')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var fs) ? fs : null;
 
-    /// <summary>A sum, so that the order does not matter.</summary>
+    /// <summary>Returns the sum of the row hashes, which does not depend on their order.</summary>
     private static ulong DigestOf(IEnumerable<Row> rows) =>
         rows.Aggregate(0ul, (sum, row) =>
             unchecked(sum + XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{row.Key}\0{row.Value}")))

@@ -6,10 +6,10 @@ using Eos.Roster;
 
 namespace Eos.Uplinks;
 
-/// <summary>What a node's uplink works with.</summary>
-/// <param name="ReportInterval">Between two reports of a filesystem.</param>
-/// <param name="FindGateways">Asks the group, when none of the known gateways answers.</param>
-/// <param name="Restart">Ends this run of the node.</param>
+/// <summary>The dependencies of a node's uplink.</summary>
+/// <param name="ReportInterval">The time between two reports of a filesystem.</param>
+/// <param name="FindGateways">Queries the metadata store when no known gateway responds.</param>
+/// <param name="Restart">Ends the current incarnation of the node.</param>
 internal sealed record UplinkParts(
     Incarnation Self,
     UplinkSettings Settings,
@@ -19,7 +19,7 @@ internal sealed record UplinkParts(
     IClock Clock
 );
 
-/// <summary>The uplink of a node with disks only, as the rest of the node sees it. Thread-safe.</summary>
+/// <summary>Exposes the uplink of a disk-only node to the rest of the node. Thread-safe.</summary>
 internal sealed class Uplink
 {
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
@@ -28,7 +28,7 @@ internal sealed class Uplink
     private volatile RosterState? _roster;
     private volatile Links _links = new(null, [], false);
 
-    /// <param name="gateways">Where it begins.</param>
+    /// <param name="gateways">The initial list of gateways.</param>
     public Uplink(ActorSystem system, UplinkParts parts, GatewayList gateways)
     {
         Actor = system.ActorOf(Props.Create(() => new UplinkActor(parts, gateways, this)), UplinkProtocol.UplinkName);
@@ -39,13 +39,13 @@ internal sealed class Uplink
             );
     }
 
-    /// <summary>Takes reports, messages for directories, and subscriptions to configuration and demands.</summary>
+    /// <summary>The actor for reports, messages to directories, and configuration and demand subscriptions.</summary>
     public IActorRef Actor { get; }
 
-    /// <summary>Ends when a gateway has sent the node's rows.</summary>
+    /// <summary>A task that completes when a gateway has sent the node's configuration rows.</summary>
     public Task Ready => _ready.Task;
 
-    /// <summary>Format, keys and drains, and of all node infos only this node's. After <see cref="Ready"/>.</summary>
+    /// <summary>The format, keys, drains and this node's info. Available after <see cref="Ready"/>.</summary>
     public RosterState Roster
     {
         get => _roster ?? throw new EosException(Errno.TryAgain, "the node is starting");
@@ -62,8 +62,8 @@ internal sealed class Uplink
         set => _links = value;
     }
 
-    /// <param name="Best">The gateway that takes requests; null: none is known.</param>
-    /// <param name="Answering">The places of the chosen gateways that answer.</param>
-    /// <param name="Holds">A gateway has answered within `eos.uplink.silence`.</param>
+    /// <param name="Best">The gateway that receives requests, or null if none is known.</param>
+    /// <param name="Answering">The addresses of the selected gateways that respond.</param>
+    /// <param name="Holds">Whether a gateway has responded within <c>eos.uplink.silence</c>.</param>
     internal sealed record Links(Address? Best, ImmutableArray<string> Answering, bool Holds);
 }

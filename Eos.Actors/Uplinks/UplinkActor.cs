@@ -15,12 +15,12 @@ using PubSub = Akka.Cluster.Tools.PublishSubscribe;
 namespace Eos.Uplinks;
 
 /// <summary>
-/// On a node with disks only: stands for the views, the directories, the configuration and publish/subscribe, which
-/// members have from the cluster. Path: `/user/uplink`.
+/// Stands in on a disk-only node for the views, directories, configuration and publish/subscribe that cluster members
+/// get from the cluster. Path: <c>/user/uplink</c>.
 /// </summary>
 internal sealed class UplinkActor : ReceiveActor, IWithTimers
 {
-    /// <summary>Filesystems start and stop together; their reports share a heartbeat.</summary>
+    /// <summary>The delay that batches urgent reports, since filesystems start and stop together.</summary>
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(10);
 
     private readonly UplinkParts _parts;
@@ -38,7 +38,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     private bool _isSearching;
     private bool _isEnding;
 
-    /// <summary>Heartbeats since any gateway has answered.</summary>
+    /// <summary>The number of heartbeats since any gateway last responded.</summary>
     private int _unanswered;
 
     public UplinkActor(UplinkParts parts, GatewayList first, Uplink uplink)
@@ -82,7 +82,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Self.Tell(new Tick());
 
-    /// <summary>Gateways know the numbers of this run's changes, so another actor can't take its place.</summary>
+    /// <summary>Restarts the node, since a new actor cannot continue this incarnation's change numbers.</summary>
     protected override void PostRestart(Exception reason) => Restart($"its uplink has failed: {reason.Message}");
 
     private void Turn()
@@ -103,7 +103,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
         Show();
     }
 
-    /// <summary>`node drain` waits for a report that was made after it, so a drained node sends them all.</summary>
+    /// <summary>Records a report. A drained node sends all, since <c>node drain</c> awaits a newer one.</summary>
     private void HandleReport(FsReport report)
     {
         if (_disks.Hear(report, Sender, SteadyNow, isWanted: _isDrained) && !Timers.IsTimerActive(nameof(Urgent)))
@@ -116,7 +116,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
             Send(gateway, mark);
     }
 
-    /// <summary>A new gateway usually knows all from the others; if not, it says so.</summary>
+    /// <summary>Sends only new changes. A new gateway gets older ones from its peers or reports a gap.</summary>
     private void Send(GatewayChoice.Gateway gateway, Func<NodeReport, NodeReport> mark)
     {
         var report = mark(_disks.Ledger.Since(gateway.Sent ?? _disks.Ledger.Last, _parts.Clock.Now));
@@ -138,13 +138,13 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
         if (!receipt.Demand.IsEmpty)
             _traffic.Tell(new TrafficProtocol.Demand("others", receipt.Demand));
 
-        // a gateway leaves out the rows of filesystems that it has not heard of yet
+        // A gateway omits the rows of filesystems whose reports it has not received yet.
         if (receipt.Rows is { } rows && receipt.Has >= _disks.CompleteSince)
             Learn(rows);
         Show();
     }
 
-    /// <summary>A new cluster may stand on a restored group, whose past is not the one that the disks know.</summary>
+    /// <summary>Applies rows. A new cluster forces a restart, as restored metadata may not match the disks.</summary>
     private void Learn(NodeRows rows)
     {
         if (_rows is not null && ClusterOf(rows) != ClusterOf(_rows))
@@ -202,7 +202,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
         _parts.Restart();
     }
 
-    /// <summary>The node stops. Answered <see cref="Akka.Done"/>.</summary>
+    /// <summary>Notifies the gateways that the node is stopping. The reply is <see cref="Akka.Done"/>.</summary>
     internal sealed record Leave;
 
     private sealed record Tick;

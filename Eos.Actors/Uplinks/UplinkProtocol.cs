@@ -8,43 +8,43 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Uplinks;
 
 /// <summary>
-/// How a node with disks only takes part without being a member of the cluster. It sends two gateways a
-/// <see cref="Heartbeat"/>, and they answer with a <see cref="Receipt"/> and tell the other gateways by a
-/// <see cref="Relay"/>. Anything may be lost: each change is sent once, and who finds a gap says so.
-/// Thus a gateway that is slow gets no more than one that is not.
+/// The messages that let a disk-only node take part without being a cluster member. The node sends a
+/// <see cref="Heartbeat"/> to two gateways, which reply with a <see cref="Receipt"/> and send a <see cref="Relay"/> to
+/// the other gateways. Any message may be lost: each change is sent once, and the receiver reports gaps. A slow gateway
+/// therefore gets no extra traffic.
 /// </summary>
 internal static class UplinkProtocol
 {
-    /// <summary>Names below `/user`: of the actor on a node with disks only, and of the one beside a gateway.</summary>
+    /// <summary>The actor names below <c>/user</c> on a disk-only node and on a gateway.</summary>
     public const string UplinkName = "uplink",
         HubName = "uplink-hub";
 
-    /// <summary>The first level of messages that has these.</summary>
+    /// <summary>The first message level that includes the uplink messages.</summary>
     public const int Level = 3;
 
-    /// <summary>What has changed on a node between two of its numbered changes. With equal numbers: it lives.</summary>
-    /// <param name="Clock">The node's time when this was sent.</param>
+    /// <summary>A node's changes between two change numbers. Equal numbers make it a keep-alive.</summary>
+    /// <param name="Clock">The node's time when the report was sent.</param>
     public sealed record NodeReport(Incarnation Node, ulong From, ulong To, Instant Clock)
     {
-        /// <summary>Filesystems that are not named are as they were.</summary>
+        /// <summary>The reports of changed filesystems. Unlisted filesystems are unchanged.</summary>
         public ImmutableArray<FsReport> Changed { get; init; } = [];
 
-        /// <summary>Filesystems that have stopped or hang: the node no longer speaks for them.</summary>
+        /// <summary>The stopped or hung filesystems, which the node's heartbeats no longer keep online.</summary>
         public ImmutableArray<FsId> Silent { get; init; } = [];
 
-        /// <summary>Measured with the filesystems. Null: they have not reported again.</summary>
+        /// <summary>The system metrics from the filesystem reports, or null if there is no new measurement.</summary>
         public FsSystem? System { get; init; }
 
-        /// <summary>Other gateways hear of it at once, not with the next heartbeat.</summary>
+        /// <summary>Whether to relay the report to other gateways immediately, not with the next heartbeat.</summary>
         public bool IsUrgent { get; init; }
 
-        /// <summary>The node stops.</summary>
+        /// <summary>Whether the node is stopping.</summary>
         public bool IsLast { get; init; }
     }
 
-    /// <param name="Number">Counts the node's heartbeats, from 1.</param>
-    /// <param name="Digest">Of the <see cref="NodeRows"/> that the node has.</param>
-    /// <param name="Demand">The node's transfers that have a policy.</param>
+    /// <param name="Number">The heartbeat's sequence number, starting at 1.</param>
+    /// <param name="Digest">The digest of the node's current <see cref="NodeRows"/>.</param>
+    /// <param name="Demand">The node's transfers that have a traffic policy.</param>
     public sealed record Heartbeat(
         ulong Number,
         NodeReport Report,
@@ -52,18 +52,18 @@ internal static class UplinkProtocol
         ImmutableArray<TrafficProtocol.Row> Demand
     );
 
-    /// <param name="Has">The number of the node's last change that the gateway knows.</param>
-    /// <param name="Rows">Null: the node has them, or the gateway has not read them yet.</param>
-    /// <param name="Demand">The sum of all other nodes.</param>
+    /// <param name="Has">The number of the node's last change that the gateway has.</param>
+    /// <param name="Rows">Null if the node is up to date or the gateway has not read the rows yet.</param>
+    /// <param name="Demand">The total demand of all other nodes.</param>
     public sealed record Receipt(ulong Has, NodeRows? Rows, ImmutableArray<TrafficProtocol.Row> Demand)
     {
-        /// <summary>The number of the heartbeat, if it has built on changes that the gateway lacks; else 0.</summary>
+        /// <summary>The heartbeat's number if it depends on changes that the gateway is missing, otherwise 0.</summary>
         public ulong GapAt { get; init; }
     }
 
-    /// <summary>The rows of the group's configuration that concern one node.</summary>
-    /// <param name="Version">Of the whole configuration.</param>
-    /// <param name="Digest">Of the values and the gateways.</param>
+    /// <summary>The configuration rows that apply to one node.</summary>
+    /// <param name="Version">The version of the whole configuration.</param>
+    /// <param name="Digest">The digest of the values and the gateways.</param>
     public sealed record NodeRows(
         ulong Version,
         ulong Digest,
@@ -71,16 +71,16 @@ internal static class UplinkProtocol
         GatewayList Gateways
     );
 
-    /// <summary>From a gateway to the others: the nodes that it has heard.</summary>
+    /// <summary>The node reports that a gateway forwards to the other gateways.</summary>
     public sealed record Relay(ImmutableArray<NodeReport> Reports);
 
-    /// <summary>Answers a <see cref="Relay"/> that builds on changes which the receiver lacks.</summary>
+    /// <summary>The reply to a <see cref="Relay"/> that depends on changes the receiver is missing.</summary>
     public sealed record Gaps(ImmutableArray<Gap> Nodes);
 
-    /// <param name="Has">The number of the node's last change that is known.</param>
+    /// <param name="Has">The number of the node's last change that the gateway has.</param>
     public sealed record Gap(Incarnation Node, ulong Has);
 
-    /// <summary>Whichever actor has that name at `host:port`, now or later.</summary>
+    /// <summary>Returns a reference to any current or future actor with the given name at <c>host:port</c>.</summary>
     public static IActorRef ActorAt(ActorSystem system, string place, string name)
     {
         var provider = ((ExtendedActorSystem)system).Provider;

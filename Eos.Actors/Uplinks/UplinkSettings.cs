@@ -3,13 +3,13 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Uplinks;
 
-/// <summary>`eos.uplink`. Silence is counted in heartbeats, so a process that stood still blames nobody.</summary>
-/// <param name="Interval">Between two heartbeats.</param>
-/// <param name="Silence">Intervals after which the other side counts as lost.</param>
-/// <param name="Isolation">Intervals without any gateway after which a node restarts its actor system.</param>
+/// <summary>The <c>eos.uplink</c> settings. Timeouts count heartbeats, so a paused process times out no peer.</summary>
+/// <param name="Interval">The time between two heartbeats.</param>
+/// <param name="Silence">The number of intervals after which a peer is considered lost.</param>
+/// <param name="Isolation">The intervals without a gateway before a node restarts its actor system.</param>
 internal sealed record UplinkSettings(TimeSpan Interval, int Silence, int Isolation)
 {
-    /// <param name="formation">`eos.formation`.</param>
+    /// <param name="formation">The <c>eos.formation</c> section.</param>
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static UplinkSettings From(Settings s, Settings formation)
     {

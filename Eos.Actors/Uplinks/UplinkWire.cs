@@ -6,7 +6,7 @@ using static Eos.Uplinks.UplinkProtocol;
 
 namespace Eos.Uplinks;
 
-/// <summary>The bytes of <see cref="UplinkProtocol"/>.</summary>
+/// <summary>The codecs for the <see cref="UplinkProtocol"/> messages.</summary>
 internal static class UplinkWire
 {
     private static readonly Shape<NodeReport> ReportCodec = new(

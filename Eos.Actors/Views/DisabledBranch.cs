@@ -2,10 +2,10 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>Filesystems at and below a geotag that get no new files, in one group. `*` stands for all.</summary>
+/// <summary>Excludes a group's filesystems at and below a geotag from placement. <c>*</c> matches all.</summary>
 internal sealed record DisabledBranch(string Geotag, string Group)
 {
-    /// <summary>The key of the default space that lists them all.</summary>
+    /// <summary>The key of the default space that lists all disabled branches.</summary>
     public const string Key = "geo.disabled";
 
     public static List<DisabledBranch> All(ViewConfiguration configuration) =>
@@ -19,7 +19,7 @@ internal sealed record DisabledBranch(string Geotag, string Group)
                 .Select(parts => new DisabledBranch(parts[0], parts[1])),
         ];
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Formats the branches as a configuration value, or returns null if there are none.</summary>
     public static string? TextOf(IEnumerable<DisabledBranch> branches) =>
         string.Join(',', branches.Select(branch => $"{branch.Geotag}@{branch.Group}")) is { Length: > 0 } text
             ? text

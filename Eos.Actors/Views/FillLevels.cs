@@ -3,11 +3,11 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>How full the filesystems, groups and geotags of a space are, as balancers see them. Pure.</summary>
-/// <remarks>What has left a pack counts as gone, although its space comes back only with a compaction.</remarks>
+/// <summary>Computes the fill levels of a space's filesystems, groups and geotags for the balancers.</summary>
+/// <remarks>Items removed from a pack count as free, although only a compaction reclaims their space.</remarks>
 internal static class FillLevels
 {
-    /// <summary>The filesystems that count: they serve, are at least `ro`, and their group is on.</summary>
+    /// <summary>Returns the filesystems that are online, at least <c>ro</c>, and in an enabled group.</summary>
     public static List<ViewState.Heard> Members(Places places, string space) =>
         [
             .. from fs in places.View.Filesystems.Values
@@ -40,7 +40,7 @@ internal static class FillLevels
     public static List<FillLevel> OfGroups(Places places, string space) => Of(Members(places, space), fs => fs.Group);
 
     /// <summary>
-    /// The plan of the group balancer, by its engine. `minmax` without both thresholds moves nothing.
+    /// Returns the plan of the configured group balancer engine. <c>minmax</c> needs both thresholds to move data.
     /// </summary>
     public static FillPlan PlanGroups(Places places, string space)
     {
@@ -56,7 +56,7 @@ internal static class FillLevels
                     ? new FillPlan(groups, least, max, null)
                     : new FillPlan(groups, 0, 1, null);
             case "freespace":
-                // free bytes, as a level that grows when they shrink
+                // Express the free bytes as a fill level that rises as they shrink.
                 var mean = Math.Max(1, groups.Select(group => group.Capacity - group.Used).DefaultIfEmpty().Average());
                 return FillPlan.Around(
                     groups.ConvertAll(group => group with { Used = group.Used - group.Capacity, Capacity = mean }),

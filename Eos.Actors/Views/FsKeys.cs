@@ -7,7 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Views;
 
-/// <summary>What may be configured for a filesystem, and which values say something.</summary>
+/// <summary>Validates and sets the configuration keys of a filesystem.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FsKeys
 {
@@ -39,10 +39,9 @@ public static class FsKeys
     ];
 
     /// <summary>
-    /// Why a filesystem may not have this; null: it may. EINVAL: no such key, a value that says nothing, or `empty` for
-    /// one that has files.
+    /// Returns EINVAL for an unknown key, an invalid value, or <c>empty</c> on a filesystem with files; otherwise null.
     /// </summary>
-    /// <param name="fs">Null: any.</param>
+    /// <param name="fs">The filesystem, or null to skip the checks that depend on it.</param>
     public static Refusal? Check(string key, string value, ViewState.Heard? fs)
     {
         if (key == FsConfiguration.StatusKey)
@@ -58,15 +57,15 @@ public static class FsKeys
             : Invalid($"not an allowed parameter: '{key}'");
     }
 
-    /// <summary>Whether it is a filesystem's key at all.</summary>
+    /// <summary>Checks whether the key is a configuration key of filesystems.</summary>
     public static bool IsKey(string key) =>
         key is FsConfiguration.StatusKey or FsConfiguration.HeadroomKey
         || Numbers.Contains(key)
         || TextKeys.Contains(key);
 
     /// <summary>
-    /// The value set for one filesystem, which is entered into the configuration with its uuid if it had registered
-    /// itself.
+    /// Returns the revision that sets a key of a filesystem. It also stores the uuid, which adds a self-registered
+    /// filesystem to the configuration.
     /// </summary>
     public static Revision Set(ViewState.Heard fs, string key, string value)
     {
@@ -81,11 +80,11 @@ public static class FsKeys
         return key == FsConfiguration.StatusKey ? revision.WithoutDrain(identity.Id) : revision;
     }
 
-    /// <summary>A drain that is still wanted begins again.</summary>
+    /// <summary>Clears the drain status, so that a drain that is still configured starts again.</summary>
     internal static Revision WithoutDrain(this Revision revision, FsId fs) =>
         DrainStatus.Keys.Aggregate(revision, (some, key) => some.With(fs, key, null));
 
-    /// <summary>Without all its keys but the uuid, whose number it stays.</summary>
+    /// <summary>Unregisters a filesystem, removing all keys but the uuid, which reserves its fsid.</summary>
     internal static Revision Unregistered(this Revision revision, FstProtocol.FsIdentity fs, FsConfiguration keys) =>
         keys
             .Values.Keys.Aggregate(revision, (some, key) => some.With(fs.Id, key, null))
@@ -99,7 +98,7 @@ public static class FsKeys
             value is null ? null : Convert.ToString(value, CultureInfo.InvariantCulture)
         );
 
-    /// <summary>With the uuid that the number belongs to from now on, and where it is.</summary>
+    /// <summary>Adds the uuid that owns the fsid from now on, and the filesystem's host, path and group.</summary>
     public static Revision Named(this Revision revision, FstProtocol.FsIdentity identity) =>
         revision
             .And(FsConfiguration.Section, FsConfiguration.KeyOf(identity.Id, FsConfiguration.UuidKey), identity.Uuid)

@@ -5,19 +5,19 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>Into which group a filesystem goes: EOS's rules of groupsize and groupmod.</summary>
+/// <summary>Chooses a filesystem's group by the <c>groupsize</c> and <c>groupmod</c> rules of EOS.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FsPlaces
 {
-    /// <summary>The space where disks are parked: it has no groups.</summary>
+    /// <summary>The space for unused disks, which has no groups.</summary>
     public const string Spare = "spare";
 
     /// <summary>
-    /// The group for a filesystem of that node in a space, or in the very group that is named. Of a space it is the
-    /// first that has room and no filesystem of the node. ENOENT: no such space; EINVAL: no group takes it.
+    /// Returns the named group, or the first group of the named space that is not full and has no filesystem of the
+    /// node. Fails with ENOENT if the space does not exist, or EINVAL if no group qualifies.
     /// </summary>
-    /// <param name="target">`space` or `space.index`.</param>
-    /// <param name="force">Also a group that is full or has the node already.</param>
+    /// <param name="target"><c>space</c> or <c>space.index</c>.</param>
+    /// <param name="force">Whether to accept a group that is full or already includes the node.</param>
     public static (string Group, Refusal? Refusal) Choose(
         ViewState s,
         string target,

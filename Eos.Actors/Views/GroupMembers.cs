@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>
-/// The seats of a group in the order of their numbers, and its sums. They lie in short arrays: an upload reads them in
-/// one go, and a report copies only one.
+/// The placement data of a group's filesystems, sorted by fsid, and their totals. It is stored in short arrays, so that
+/// an upload reads contiguous memory and a report copies only one array.
 /// </summary>
 internal sealed record GroupMembers(ImmutableList<ImmutableArray<Seat>> Rows, ulong Used, ulong Capacity)
 {
@@ -15,7 +15,7 @@ internal sealed record GroupMembers(ImmutableList<ImmutableArray<Seat>> Rows, ul
 
     public IEnumerable<Seat> Seats => Rows.SelectMany(row => row);
 
-    /// <summary>After one of its filesystems has changed. Null: it is not in the group.</summary>
+    /// <summary>Returns the group after a filesystem changed. A null state means that it is not in the group.</summary>
     public GroupMembers Change(ViewState.Heard? before, ViewState.Heard? after)
     {
         var (was, now) = (before?.Report.Usage, after?.Report.Usage);
@@ -51,7 +51,7 @@ internal sealed record GroupMembers(ImmutableList<ImmutableArray<Seat>> Rows, ul
         return Rows[number].Length == 1 ? Rows.RemoveAt(number) : Rows.SetItem(number, Rows[number].RemoveAt(at));
     }
 
-    /// <summary>Where the seat is, or belongs.</summary>
+    /// <summary>Returns the position of a filesystem, or the position at which to insert it.</summary>
     private (int Row, int At) Find(FsId fs)
     {
         var (low, high) = (0, Rows.Count - 1);

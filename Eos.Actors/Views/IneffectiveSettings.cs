@@ -5,7 +5,7 @@ using Eos.Instance;
 namespace Eos.Views;
 
 /// <summary>
-/// Settings of CERN's EOS that are stored, so that scripts run, and that nothing here acts on. Who sets one is warned.
+/// Warns about settings of CERN's EOS that are stored so that scripts keep working, but have no effect.
 /// </summary>
 internal static class IneffectiveSettings
 {
@@ -28,7 +28,7 @@ internal static class IneffectiveSettings
         "user.fusex.rename.version",
     ];
 
-    /// <summary>What works behind `sys.forced.` and `user.forced.`. Uploads are always atomic.</summary>
+    /// <summary>The supported <c>sys.forced.</c> and <c>user.forced.</c> keys. Uploads are always atomic.</summary>
     private static readonly string[] Forced =
     [
         "atomic",
@@ -47,7 +47,7 @@ internal static class IneffectiveSettings
 
     private static readonly string[] ForcedBySystem = ["minsize", "maxsize", "recycleid", "bandwidth*", "iotype*"];
 
-    /// <summary>What works behind `sys.lru.`.</summary>
+    /// <summary>The supported keys under <c>sys.lru.</c>.</summary>
     private static readonly string[] Lru =
     [
         "expire.empty",
@@ -70,7 +70,7 @@ internal static class IneffectiveSettings
         "sharedfs",
     ];
 
-    /// <summary>Keys of a space that have a default, and no effect.</summary>
+    /// <summary>The space keys that have a default but no effect.</summary>
     private static readonly string[] UnusedDefaults =
     [
         "balancer.node.rate",
@@ -80,7 +80,7 @@ internal static class IneffectiveSettings
         "scan_disk_interval",
     ];
 
-    /// <summary>Keys of a space that work, and have no default.</summary>
+    /// <summary>The supported space keys that have no default.</summary>
     private static readonly string[] OfSpace =
     [
         "atime",
@@ -109,11 +109,11 @@ internal static class IneffectiveSettings
 
     private static readonly string[] OfServices = ["converter.max-queue-size", "fsck.max-queued-jobs", "fsck.show-*"];
 
-    /// <summary>The warning for attributes that are set; empty: all work, or are the user's own.</summary>
+    /// <summary>Returns the warning for attributes that have no effect, or an empty string.</summary>
     public static string WarnOfAttributes(IEnumerable<KeyValuePair<string, string>> set) =>
         Warn(set.Where(one => IsAttribute(one.Key, one.Value)).Select(one => one.Key));
 
-    /// <summary>The same for a change of the configuration.</summary>
+    /// <summary>Returns the warning for ineffective keys in a configuration change, or an empty string.</summary>
     public static string WarnOf(Revision revision) =>
         Warn(
             revision
@@ -133,7 +133,7 @@ internal static class IneffectiveSettings
             _ => Has(Attributes, key),
         };
 
-    /// <param name="row">`SECTION:THING#KEY`, or `service:KEY`.</param>
+    /// <param name="row"><c>SECTION:OBJECT#KEY</c> or <c>service:KEY</c>.</param>
     private static bool IsConfigured(string row, string value)
     {
         var key = KeyIn(row);
@@ -159,7 +159,7 @@ internal static class IneffectiveSettings
         return !works || IsValue(key, value);
     }
 
-    /// <summary>There is no direct I/O, and blocks always have CRC32C.</summary>
+    /// <summary>Detects ineffective values: direct I/O is not supported, and blocks always use CRC32C.</summary>
     private static bool IsValue(string key, string value) =>
         key.Contains("iotype", StringComparison.Ordinal)
             ? value == "direct"

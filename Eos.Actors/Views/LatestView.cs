@@ -3,7 +3,7 @@ using Eos.Remoting;
 
 namespace Eos.Views;
 
-/// <summary>The view of this node, for code that can't wait for a message. Safe for concurrent use.</summary>
+/// <summary>Holds this node's latest view for code that cannot wait for a message. Thread-safe.</summary>
 internal sealed class LatestView
 {
     private volatile ViewState _state = ViewState.Empty;

@@ -4,17 +4,17 @@ using Eos.Kernel;
 
 namespace Eos.Views;
 
-/// <summary>A node is about to restart: clients are sent to others where there is a choice.</summary>
-/// <param name="DataPlace">The node as its filesystems name it. Empty: it has none.</param>
+/// <summary>Marks a node that is about to restart, so that clients are sent to other nodes where possible.</summary>
+/// <param name="DataPlace">The node's address in its filesystem reports, or empty if it has no filesystems.</param>
 internal sealed record NodeDrain(Instant Since, string DataPlace)
 {
-    /// <summary>The section of the configuration; its keys are the remoting addresses of nodes.</summary>
+    /// <summary>The configuration section for drains. Its keys are the remoting addresses of nodes.</summary>
     public const string Section = "drain";
 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Since.Nanoseconds} {DataPlace}").TrimEnd();
 
-    /// <summary>Values that are not as <see cref="ToString"/> writes them are left out.</summary>
+    /// <summary>Parses the drain section, skipping values not in the <see cref="ToString"/> format.</summary>
     public static ImmutableDictionary<string, NodeDrain> ParseAll(IEnumerable<KeyValuePair<string, string>> section)
     {
         var drains = ImmutableDictionary.CreateBuilder<string, NodeDrain>();

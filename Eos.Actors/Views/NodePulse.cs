@@ -4,10 +4,10 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>
-/// When a node with an uplink has last said that its filesystems are as they were. They share it, and it is the one
-/// part of a view that changes in place: so a node on which nothing happens makes no new view.
+/// The last heartbeat of a disk-only node, shared by all its filesystems. It is the only mutable part of a view, so a
+/// heartbeat without changes does not create a new view.
 /// </summary>
-/// <param name="node">The run of the node.</param>
+/// <param name="node">The name of the node's incarnation.</param>
 internal sealed class NodePulse(string node, NodePulse.Reading first)
 {
     private volatile Reading _last = first;
@@ -16,11 +16,11 @@ internal sealed class NodePulse(string node, NodePulse.Reading first)
 
     public Reading Last => _last;
 
-    /// <param name="ahead">As <see cref="ViewState.Heard.Ahead"/>.</param>
+    /// <param name="ahead">See <see cref="ViewState.Heard.Ahead"/>.</param>
     public void Renew(Instant now, TimeSpan ahead, FstProtocol.FsSystem system) =>
         _last = new Reading(now, ahead, _last.Ahead > ahead ? _last.Ahead : ahead, system);
 
-    /// <summary>A copy that is never renewed.</summary>
+    /// <summary>Returns a copy that is never renewed.</summary>
     public NodePulse Stopped() => new(node, _last);
 
     internal sealed record Reading(Instant At, TimeSpan Ahead, TimeSpan ClockOffset, FstProtocol.FsSystem System);

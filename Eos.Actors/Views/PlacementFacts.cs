@@ -6,9 +6,9 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>
-/// What placement needs to know of spaces and filesystems. There may be tens of thousands of filesystems, and each
-/// report makes a new view. So an upload looks at the groups whose turn it is, and at all only if none takes it whole.
-/// Lock-free.
+/// Provides the space and filesystem data for placement. There may be tens of thousands of filesystems, and each report
+/// creates a new view, so an upload checks the groups in turn and scans all filesystems only if no group can take the
+/// whole file. Lock-free.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlacementFacts(TimeSpan offlineAfter)
@@ -18,11 +18,11 @@ public sealed class PlacementFacts(TimeSpan offlineAfter)
 
     private sealed record Known<T>(ViewState View, Instant Until, T Value);
 
-    /// <summary>What policies need to know of the spaces.</summary>
+    /// <summary>Returns the state of each space for evaluating policies.</summary>
     public ImmutableDictionary<string, SpaceFacts> Spaces(ViewState view, Instant now) =>
         Read(ref _spaces, view, now, ViewRules.SpaceFacts);
 
-    /// <summary>What placement chooses from.</summary>
+    /// <summary>Returns the filesystems that placement chooses from.</summary>
     public ImmutableArray<Candidate> Candidates(ViewState view, Instant now) =>
         Read(ref _candidates, view, now, ViewRules.Candidates);
 
@@ -55,7 +55,7 @@ public sealed class PlacementFacts(TimeSpan offlineAfter)
             space.ByGroup[group].Seats.Select(seat => rules.Of(seat, request.Space, group)).Where(c => !c.IsAvoided);
     }
 
-    /// <summary>Kept for a second only: a filesystem that falls silent is noticed without a new view.</summary>
+    /// <summary>Caches a value for one second only, since a filesystem can time out without a new view.</summary>
     private T Read<T>(ref Known<T>? kept, ViewState view, Instant now, Func<ViewState, Instant, TimeSpan, T> compute)
     {
         if (Volatile.Read(ref kept) is { } last && ReferenceEquals(last.View, view) && now < last.Until)

@@ -6,11 +6,11 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>What a view says of the filesystems of files, at one moment. Pure.</summary>
-/// <param name="Overdue">Filesystems that have been away for longer than the grace time.</param>
+/// <summary>Evaluates the locations of files using a view at one point in time. Has no side effects.</summary>
+/// <param name="Overdue">The filesystems that have been offline for longer than the grace period.</param>
 internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter, IReadOnlySet<FsId> Overdue)
 {
-    /// <summary>All filesystems of the view but these serve and take files. In the order of their numbers.</summary>
+    /// <summary>The filesystems that may be offline or not writable, sorted by fsid. All others are writable.</summary>
     public ImmutableSortedSet<FsId> Doubtful
     {
         get
@@ -52,7 +52,7 @@ internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter
         };
     }
 
-    /// <param name="findings">What is known to be wrong with its copies.</param>
+    /// <param name="findings">The known faults of the file's replicas or stripes.</param>
     public FileHealth Judge(Content content, params IReadOnlyCollection<Finding> findings) =>
         WithBetterPlaces(
             ReplicaHealth.Judge(
@@ -61,22 +61,22 @@ internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter
             )
         );
 
-    /// <summary>Whether a crowded copy has a better place that takes files now.</summary>
+    /// <summary>Checks whether a misplaced copy can move to a better filesystem that is writable now.</summary>
     public bool CanSpread(FileHealth health) => health.BetterPlaces.Any(IsWritable);
 
     /// <summary>
-    /// Whether one node has more copies of a file than it may lose, although its group has disks on other nodes. It
-    /// does not matter which of them serve now.
+    /// Checks whether one node holds more copies of a file than the file can afford to lose, although its group has
+    /// disks on other nodes. Ignores whether the filesystems are online.
     /// </summary>
     public bool IsCrowded(Content content) => !WithBetterPlaces(JudgeAsOnline(content)).BetterPlaces.IsEmpty;
 
-    /// <summary>The same, whatever disks its group has.</summary>
+    /// <summary>Checks whether one node holds too many copies of a file, whatever disks its group has.</summary>
     public bool IsMisplaced(Content content) => JudgeAsOnline(content).Misplaced is not null;
 
     private FileHealth JudgeAsOnline(Content content) =>
         ReplicaHealth.Judge(content, [.. content.Locations.Select(fs => Of(fs) with { Presence = Presence.Online })]);
 
-    /// <summary>Adds the filesystems that could take a misplaced copy. Those being retired do not count.</summary>
+    /// <summary>Adds the filesystems that could take a misplaced copy, excluding those being retired.</summary>
     public FileHealth WithBetterPlaces(FileHealth health)
     {
         if (health.Good.Length < 2 || health.Misplaced is not { } misplaced)
@@ -96,24 +96,24 @@ internal sealed record Places(ViewState View, Instant Now, TimeSpan OfflineAfter
         findings.FirstOrDefault(finding => finding.Fs == fs && finding.Fault != CopyFault.Offline).Fault;
 }
 
-/// <summary>Something is wrong with the copy of a file on that filesystem.</summary>
+/// <summary>A fault in the copy of a file on one filesystem.</summary>
 internal readonly record struct Finding(FsId Fs, CopyFault Fault)
 {
-    /// <summary>Of a file with more or fewer places than its layout.</summary>
+    /// <summary>The fsck category of a file with more or fewer locations than its layout requires.</summary>
     public const string CountTag = "rep_diff_n";
 
-    /// <summary>Of a copy on a filesystem that is no place of its file, and of one without a file.</summary>
+    /// <summary>The fsck categories of a copy that its file does not list, and of a copy without a file.</summary>
     public const string UnregisteredTag = "unreg_n",
         OrphanTag = "orphans_n";
 
-    /// <summary>The categories that can be repaired.</summary>
+    /// <summary>The fsck categories that can be repaired.</summary>
     public static IEnumerable<string> Tags =>
         Enum.GetValues<CopyFault>()
             .Where(fault => fault is not (CopyFault.None or CopyFault.Offline))
             .Select(fault => new Finding(default, fault).Tag)
             .Concat([CountTag, UnregisteredTag]);
 
-    /// <summary>EOS's category.</summary>
+    /// <summary>The fsck category of the fault, as named in EOS.</summary>
     public string Tag =>
         Fault switch
         {

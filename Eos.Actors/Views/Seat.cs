@@ -5,12 +5,12 @@ using Eos.Scheduling;
 namespace Eos.Views;
 
 /// <summary>
-/// What placement needs of one filesystem. It refers only to what the filesystems of a node share, so the seats of a
-/// group are read without fetching a report from memory.
+/// The placement data of one filesystem. It references only objects shared by a node's filesystems, so scanning a group
+/// does not load any report from memory.
 /// </summary>
-/// <param name="At">When it was last heard, unless it has a pulse.</param>
-/// <param name="IsReached">It has reported, and is not known to be lost.</param>
-/// <param name="IsWilling">It is on, and its status allows new files.</param>
+/// <param name="At">The time of the last report. Unused if <c>Pulse</c> is set.</param>
+/// <param name="IsReached">Whether the filesystem has reported and is not marked as lost.</param>
+/// <param name="IsWilling">Whether the filesystem is on and its status allows new files.</param>
 internal readonly record struct Seat(
     string Node,
     string Geotag,
@@ -41,8 +41,8 @@ internal readonly record struct Seat(
         );
     }
 
-    /// <summary>With texts that its neighbours on the node have too.</summary>
-    /// <param name="earlier">Its last seat, which has such texts; default: none.</param>
+    /// <summary>Returns a copy with interned strings, which the filesystems of a node share.</summary>
+    /// <param name="earlier">The filesystem's previous value, whose strings are interned, or <c>default</c>.</param>
     public Seat Shared(Seat earlier) =>
         this with
         {
@@ -51,7 +51,7 @@ internal readonly record struct Seat(
         };
 }
 
-/// <summary>Makes candidates of seats, by one configuration and at one moment.</summary>
+/// <summary>Creates placement candidates for one configuration and one point in time.</summary>
 internal sealed class CandidateRules(ViewConfiguration configuration, Instant now, TimeSpan offlineAfter)
 {
     private readonly List<DisabledBranch> _disabled = DisabledBranch.All(configuration);

@@ -4,8 +4,8 @@ using Eos.Kernel;
 
 namespace Eos.Views;
 
-/// <summary>What a value of the configuration may be.</summary>
-/// <param name="Wanted">In words, for a refusal.</param>
+/// <summary>Defines the allowed values of a configuration key.</summary>
+/// <param name="Wanted">A description of the allowed values, for error messages.</param>
 internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
 {
     public static readonly ValueRule Switch = OneOf("on", "off");
@@ -20,7 +20,7 @@ internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
 
     public static ValueRule Decimal(double max) => new($"a number from 0 to {max}", text => ParseDecimal(text) <= max);
 
-    /// <summary>Null: it is no number, or has a sign.</summary>
+    /// <summary>Returns null if the text is not a number or has a sign.</summary>
     public static double? ParseDecimal(string text) =>
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var n)
         && double.IsFinite(n)
@@ -32,14 +32,14 @@ internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
 }
 
 /// <summary>
-/// What administrators set for services of the whole instance: section `service` of the configuration, as
-/// `repair.status`. The services of a space have their keys in <see cref="SpaceKeys"/>.
+/// Defines the keys of instance-wide services, such as <c>repair.status</c>, in the configuration section
+/// <c>service</c>. The keys of per-space services are in <see cref="SpaceKeys"/>.
 /// </summary>
 internal static class ServiceKeys
 {
     public const string Section = "service";
 
-    /// <summary>An empty default stands in the settings of the node.</summary>
+    /// <summary>The default and rule of each key. An empty default means that the node's settings apply.</summary>
     private static readonly Dictionary<string, (string Default, ValueRule Rule)> All = new()
     {
         ["repair.status"] = ("on", ValueRule.Switch),
@@ -81,7 +81,7 @@ internal static class ServiceKeys
             .Keys.Where(key => key.StartsWith(service + ".", StringComparison.Ordinal))
             .Select(key => key[(service.Length + 1)..]);
 
-    /// <summary>EINVAL: there is no such key, or the value says nothing.</summary>
+    /// <summary>Returns EINVAL if the key is unknown or the value is invalid, otherwise null.</summary>
     public static Refusal? Check(string service, string key, string value) =>
         All.TryGetValue($"{service}.{key}", out var known)
             ? known.Rule.Check(key, value)
@@ -90,7 +90,7 @@ internal static class ServiceKeys
                 $"'{key}' is no key of {service}: it has {string.Join(", ", KeysOf(service).DefaultIfEmpty("none"))}"
             );
 
-    /// <summary>Sets a value that was checked. Fsck repairs only while it collects.</summary>
+    /// <summary>Returns the revision that sets a validated value. Fsck repair requires collection to be on.</summary>
     public static Revision Set(InstanceState now, string service, string key, string value)
     {
         var revision = Revision.Set(Section, $"{service}.{key}", value);
@@ -105,7 +105,7 @@ internal static class ServiceKeys
         };
     }
 
-    /// <summary>What is set, else the default; empty if there is no such key.</summary>
+    /// <summary>Returns the configured value or the default, or an empty string for an unknown key.</summary>
     public static string Text(InstanceState instance, string key)
     {
         if (!All.TryGetValue(key, out var known))

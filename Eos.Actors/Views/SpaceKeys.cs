@@ -6,7 +6,7 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>What may be configured for a space, as `space.KEY`, and which values say something.</summary>
+/// <summary>Defines and validates the configuration keys of a space, which are set as <c>space.KEY</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceKeys
 {
@@ -58,7 +58,7 @@ public static class SpaceKeys
         "cache.high_watermark",
     ];
 
-    /// <summary>What the services of a space read.</summary>
+    /// <summary>The rules for the keys that per-space services read.</summary>
     private static readonly Dictionary<string, ValueRule> OfServices = new()
     {
         ["wfe"] = ValueRule.OneOf("on", "off", "paused"),
@@ -148,12 +148,10 @@ public static class SpaceKeys
         "conversion.access.size",
     ];
 
-    /// <summary>It is on or off.</summary>
+    /// <summary>Checks whether the key takes the values <c>on</c> and <c>off</c>.</summary>
     public static bool IsSwitch(string key) => Switches.Contains(key);
 
-    /// <summary>
-    /// Why a space may not have this; null: it may. EINVAL: no such key, or a value that says nothing.
-    /// </summary>
+    /// <summary>Returns EINVAL if the key is unknown or the value is invalid, otherwise null.</summary>
     public static Refusal? Check(string key, string value)
     {
         if (value.Length is 0 or > 4096 || value.Any(char.IsControl))
@@ -187,7 +185,7 @@ public static class SpaceKeys
     }
 
     /// <summary>
-    /// What is set for a space, else the default. An earlier release may have stored what says nothing.
+    /// Returns the configured value, or the default if it is unset or an earlier release stored an invalid one.
     /// </summary>
     internal static string TextOf(ViewConfiguration configuration, string space, string key) =>
         configuration.SpaceKeys(space).GetValueOrDefault(key) is { } set && Check(key, set) is null
@@ -199,7 +197,7 @@ public static class SpaceKeys
             ? ByteCount.Parse(text) ?? 0
             : ValueRule.ParseDecimal(text) ?? 0;
 
-    /// <summary>Sizes are kept as plain numbers of bytes.</summary>
+    /// <summary>Returns the value to store. Sizes are converted to a plain number of bytes.</summary>
     public static string Stored(string key, string value) =>
         Sizes.Contains(key) && ByteCount.Parse(value) is { } bytes
             ? bytes.ToString(CultureInfo.InvariantCulture)
@@ -220,7 +218,9 @@ public static class SpaceKeys
             : null;
     }
 
-    /// <summary>`iotype`, `iotype:r`, and scoped `iotype:w.group:atlas`.</summary>
+    /// <summary>
+    /// Checks for an I/O policy name, such as <c>iotype</c>, <c>iotype:r</c> or <c>iotype:w.group:atlas</c>.
+    /// </summary>
     private static bool IsIoPolicy(string name) =>
         IoPolicy.Names.Any(policy =>
             name == policy

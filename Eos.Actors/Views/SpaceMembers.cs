@@ -4,10 +4,10 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>The filesystems of one space by group. It follows each report, so no open looks through all.</summary>
-/// <param name="Groups">Those with filesystems, in the order of their turns.</param>
-/// <param name="Used">Bytes on all of them.</param>
-/// <param name="Willing">How many take new files as long as they are heard.</param>
+/// <summary>The filesystems of a space by group, updated with each report so that opens need no scan.</summary>
+/// <param name="Groups">The non-empty groups, in round-robin order.</param>
+/// <param name="Used">The bytes used on all filesystems of the space.</param>
+/// <param name="Willing">The number of filesystems that accept new files as long as they keep reporting.</param>
 internal sealed record SpaceMembers(
     ImmutableSortedSet<string> Groups,
     ImmutableDictionary<string, GroupMembers> ByGroup,
@@ -24,7 +24,7 @@ internal sealed record SpaceMembers(
 
     public IEnumerable<FsId> All => ByGroup.Values.SelectMany(group => group.Seats).Select(seat => seat.Fs);
 
-    /// <summary>The spaces after one filesystem has changed. Null: it is not registered.</summary>
+    /// <summary>Returns the spaces after a filesystem changed. A null state means that it is not registered.</summary>
     public static ImmutableDictionary<string, SpaceMembers> Change(
         ImmutableDictionary<string, SpaceMembers> spaces,
         ViewState.Heard? before,

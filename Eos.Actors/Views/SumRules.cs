@@ -3,7 +3,7 @@ using Eos.Scheduling;
 
 namespace Eos.Views;
 
-/// <summary>Sums over some filesystems, as listings of nodes, groups and spaces show them.</summary>
+/// <summary>Computes totals over a set of filesystems for node, group and space listings.</summary>
 internal static class SumRules
 {
     public static ViewSums Sum(IReadOnlyList<ViewState.Heard> members, Func<ViewState.Heard, bool> isWritable)

@@ -8,8 +8,8 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>
-/// Folds reports and the configuration, hands whole views to its readers and passes orders to filesystems. Path:
-/// <see cref="ViewProtocol.Path"/>.
+/// Builds the view from reports and the configuration, publishes it to subscribers, and forwards orders to filesystems.
+/// Path: <see cref="ViewProtocol.Path"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ViewActor : ReceiveActor, IWithTimers
@@ -18,7 +18,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, (NodePulse Pulse, HashSet<FsId> Filesystems)> _linked = [];
     private readonly Dictionary<string, IActorRef?> _vias = [];
 
-    /// <summary>Were marked as lost. Those of a linked node return with its next report, changed or not.</summary>
+    /// <summary>The filesystems marked as lost. Any report from their disk-only node restores them.</summary>
     private readonly HashSet<FsId> _marked = [];
     private readonly HashSet<IActorRef> _readers = [];
     private readonly OpSource _ops = OpSource.Fresh();
@@ -27,7 +27,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     private ViewState _state = ViewState.Empty;
     private ulong _published;
 
-    /// <param name="instance">Tells the configuration; nobody: there is none.</param>
+    /// <param name="instance">The actor that publishes the configuration, or <c>Nobody</c> if there is none.</param>
     public ViewActor(ViewSettings settings, IClock clock, IActorRef instance)
     {
         _publishInterval = settings.PublishInterval;
@@ -98,21 +98,21 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Clients may publish to any topic, but what they publish is sent by their tunnel below `/system`, or by nobody;
-    /// filesystems are actors below `/user`.
+    /// Checks whether the sender is below <c>/user</c>, as filesystems are. Clients can publish to any topic, but their
+    /// messages come from a tunnel below <c>/system</c> or have no sender.
     /// </summary>
     private static bool IsOfCluster(IActorRef sender) => sender.Path.Elements is ["user", ..];
 
     private void Deliver(ViewProtocol.Deliver x)
     {
         var link = _state.Reported.GetValueOrDefault(x.Order.Fs)?.Pulse?.Node;
-        // a hub takes only what comes from below `/user`, as the orders with an answer do
+        // A hub accepts only senders below `/user`, which orders that expect a response already have.
         if (!x.IsPassedOn && link is not null && _vias.GetValueOrDefault(link) is { } hub)
             hub.Tell(x.Order, x.Order is ReplicaOrder ? x.Sender : Self);
         else if (_servers.TryGetValue(x.Order.Fs, out var server))
             server.Tell(x.Order, x.Sender);
 
-        // nobody else will ever say so
+        // An unregistered filesystem will never confirm the drop, so confirm it on its behalf.
         if (!x.IsPassedOn && x.Order is FstProtocol.DropReplicas drop && IsOut(drop.Fs))
             x.Sender.Tell(new FstProtocol.ReplicaDropped(drop.Directory, _ops.Next(), drop.Fs, drop.Files));
     }
@@ -142,7 +142,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
         foreach (var id in reported.Silent)
             _state = _state.WithSilent(id, node.Pulse);
         if (isUrgent)
-            Self.Tell(new ViewProtocol.Publish()); // behind the reports of other nodes that wait
+            Self.Tell(new ViewProtocol.Publish()); // Publishes after the queued reports of other nodes.
         if (_marked.Count > 0)
             Mark(
                 node.Filesystems.Where(fs => _marked.Remove(fs) && Runs(_state.Reported[fs])),
@@ -153,14 +153,14 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
         bool Runs(ViewState.Heard fs) => fs.Pulse == node.Pulse && fs.Report.Health.Boot != FstProtocol.BootStatus.Down;
     }
 
-    /// <summary>`fs rm` has taken it out.</summary>
+    /// <summary>Checks whether the filesystem was removed with <c>fs rm</c>.</summary>
     private bool IsOut(FsId fs) =>
         _state.Configuration.Filesystems.TryGetValue(fs, out var configured) && configured.IsUnregistered;
 
     private IEnumerable<FsId> FilesystemsOf(Address node) =>
         _servers.Where(server => server.Value.Path.Address == node).Select(server => server.Key);
 
-    /// <summary>Says at once who is offline, and who may serve again.</summary>
+    /// <summary>Marks filesystems offline, or online if <c>lostAt</c> is null, and publishes at once.</summary>
     private void Mark(IEnumerable<FsId> filesystems, Instant? lostAt, string why)
     {
         FsId[] marked = [.. filesystems];

@@ -23,22 +23,22 @@ public sealed record ViewConfiguration(
     ulong Version
 )
 {
-    /// <summary>Where all but filesystems are configured.</summary>
+    /// <summary>The configuration section for spaces, groups and nodes.</summary>
     public const string Section = "global";
 
-    /// <summary>The kinds of things.</summary>
+    /// <summary>The kinds of objects that can be configured.</summary>
     public const string Space = "space",
         Group = "group",
         Node = "node";
 
-    /// <summary>`on`, `off`, and of groups `drain`.</summary>
+    /// <summary>The key of the status, which is <c>on</c>, <c>off</c> or, for groups, <c>drain</c>.</summary>
     public const string StatusKey = NodeView.StatusKey;
 
-    /// <summary>Of a space: filesystems in one group at most (0: any number), and its number of groups.</summary>
+    /// <summary>The space keys for the max filesystems per group (0 for no limit) and the number of groups.</summary>
     public const string GroupSizeKey = SpaceDefaults.GroupSizeKey,
         GroupModKey = SpaceDefaults.GroupModKey;
 
-    /// <summary>Keys of a space that begin so are policies, and attributes of directories.</summary>
+    /// <summary>The prefixes of the space keys that define policies and directory attributes.</summary>
     public const string PolicyPrefix = "policy.",
         AttributePrefix = "attr.";
 
@@ -63,7 +63,7 @@ public sealed record ViewConfiguration(
         RuleKeys.Any(rule => keys.ContainsKey(AttributePrefix + rule))
     );
 
-    /// <summary>The nodes that are about to restart, as their filesystems name them.</summary>
+    /// <summary>The nodes that are about to restart, by the address in their filesystem reports.</summary>
     internal ImmutableHashSet<string> Drained { get; init; } = [];
 
     internal ImmutableDictionary<DirectoryId, TreeSettings> Trees { get; init; } =
@@ -104,40 +104,40 @@ public sealed record ViewConfiguration(
         };
     }
 
-    /// <summary>Where a value lies in <see cref="Section"/>.</summary>
+    /// <summary>Returns the full key of a value in <see cref="Section"/>.</summary>
     public static string KeyOf(string instance, string kind, string name, string key) =>
         $"/config/eos{instance}/{kind}/{name}#{key}";
 
-    /// <summary>The keys of a space; none if nothing is configured.</summary>
+    /// <summary>Returns the configured keys of a space, which may be empty.</summary>
     public ImmutableSortedDictionary<string, string> SpaceKeys(string name) => Spaces.GetValueOrDefault(name, NoKeys);
 
     public ImmutableSortedDictionary<string, string> GroupKeys(string name) => Groups.GetValueOrDefault(name, NoKeys);
 
     public ImmutableSortedDictionary<string, string> NodeKeys(string name) => Nodes.GetValueOrDefault(name, NoKeys);
 
-    /// <summary>`on` unless something else is configured for the group, else for its space.</summary>
+    /// <summary>Returns the group's configured status, or its space's, or <c>on</c> by default.</summary>
     public string GroupStatus(string group) =>
         GroupKeys(group).GetValueOrDefault(StatusKey) ?? SpaceKeys(SpaceOf(group)).GetValueOrDefault(StatusKey) ?? "on";
 
     public bool IsNodeOn(string node) => NodeKeys(node).GetValueOrDefault(StatusKey, "on") == "on";
 
-    /// <summary>Whether a service or rule of a space is on, as `quota`.</summary>
+    /// <summary>Checks whether a switch of a space, such as <c>quota</c>, is on.</summary>
     public bool IsOn(string space, string key) => SpaceKeys(space).GetValueOrDefault(key) == "on";
 
-    /// <summary>The policies of a space, by the key behind `policy.`.</summary>
+    /// <summary>Returns the policies of a space, keyed without the prefix <c>policy.</c>.</summary>
     public ImmutableDictionary<string, string> Policies(string space) =>
         SpaceKeys(space)
             .Where(k => k.Key.StartsWith(PolicyPrefix, StringComparison.Ordinal))
             .ToImmutableDictionary(k => k.Key[PolicyPrefix.Length..], k => k.Value);
 
-    /// <summary>The attributes that a space gives to directories whose files it takes, by their own keys.</summary>
+    /// <summary>Returns the attributes that a space applies to its directories, without the key prefix.</summary>
     public IEnumerable<KeyValuePair<string, string>> Attributes(string space) =>
         SpaceKeys(space)
             .Where(k => k.Key.StartsWith(AttributePrefix, StringComparison.Ordinal))
             .Select(k => KeyValuePair.Create(k.Key[AttributePrefix.Length..], k.Value));
 
     /// <summary>
-    /// What spaces say of the rules in directories; those of the default space also for directories that name none.
+    /// Returns the ACL settings of all spaces. Those of the default space also apply to directories without a space.
     /// </summary>
     public ImmutableArray<SpaceRule> SpaceRules(string defaultSpace) =>
         !_hasRules
@@ -155,6 +155,6 @@ public sealed record ViewConfiguration(
                 ),
             ];
 
-    /// <summary>The space of `space.index`; of a group without an index it is the group's name.</summary>
+    /// <summary>Returns the space of a group named <c>space.index</c>, or the whole name if it has no index.</summary>
     public static string SpaceOf(string group) => group.LastIndexOf('.') is var dot and > 0 ? group[..dot] : group;
 }

@@ -5,9 +5,9 @@ using Eos.Kernel;
 
 namespace Eos.Views;
 
-/// <summary>The filesystems of a view, sorted so that no open and no timer has to look through all of them.</summary>
-/// <param name="Unusual">Those that need a look although they may be heard, and those without a pulse.</param>
-/// <param name="ByPulse">All of them fall silent together, and without a new view.</param>
+/// <summary>Indexes the filesystems of a view, so that opens and timers never scan them all.</summary>
+/// <param name="Unusual">The filesystems that need a check even if they report, and those without <c>Pulse</c>.</param>
+/// <param name="ByPulse">The filesystems of each disk-only node, which time out together without a new view.</param>
 internal sealed record ViewIndex(
     ImmutableDictionary<string, SpaceMembers> Spaces,
     ImmutableSortedSet<FsId> Unusual,
@@ -19,7 +19,7 @@ internal sealed record ViewIndex(
     public static ViewIndex Of(IEnumerable<ViewState.Heard> filesystems) =>
         filesystems.Aggregate(Empty, (index, fs) => index.Change(fs.Report.Identity.Id, null, fs));
 
-    /// <summary>After one filesystem has changed. Null: it is not registered.</summary>
+    /// <summary>Returns the index after a filesystem changed. A null state means that it is not registered.</summary>
     public ViewIndex Change(FsId id, ViewState.Heard? before, ViewState.Heard? after) =>
         new(
             SpaceMembers.Change(Spaces, before, after),
@@ -27,7 +27,7 @@ internal sealed record ViewIndex(
             before?.Pulse == after?.Pulse ? ByPulse : Move(id, before?.Pulse, after?.Pulse)
         );
 
-    /// <summary>While its node is heard it takes files, and neither services nor health have a word on it.</summary>
+    /// <summary>Checks whether a filesystem is healthy, writable and of no concern to any service.</summary>
     private static bool IsNormal(ViewState.Heard fs) =>
         fs is { Pulse: not null, IsOn: true, IsLost: false, Report: { Missing.IsEmpty: true, Broken.IsEmpty: true } }
         && fs.Report.Health

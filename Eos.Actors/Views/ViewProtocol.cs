@@ -7,44 +7,44 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>
-/// The view of one node. Filesystems send it <see cref="FstProtocol.FsReport"/>; readers subscribe once and get the
-/// whole state, now and when it has changed; orders for filesystems go through it, because the last report came from
-/// the filesystem's actor. None of this is acknowledged: the next report, view or order makes up for a lost one.
+/// The messages of a node's view actor. Filesystems send it <see cref="FstProtocol.FsReport"/>. Subscribers get the
+/// whole state at once and after changes. Orders for a filesystem pass through it, because it has the sender of the
+/// last report. No message is acknowledged: the next report, view or order replaces a lost one.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewProtocol
 {
-    /// <summary>Where filesystems send their reports, on every node that keeps a view.</summary>
+    /// <summary>The actor path to which filesystems send their reports, on every node that has a view.</summary>
     public const string Path = "/user/views";
 
-    // signals: never leave the process
+    // The following messages never leave the process.
 
-    /// <summary>The sender wants every <see cref="Published"/> from now on.</summary>
+    /// <summary>Subscribes the sender to <see cref="Published"/> messages.</summary>
     public sealed record Subscribe;
 
-    /// <summary>The whole state. Immutable.</summary>
+    /// <summary>An immutable snapshot of the whole view.</summary>
     public sealed record Published(ViewState View);
 
-    /// <summary>Pass the order on to the filesystem's actor; dropped if the filesystem is not known.</summary>
+    /// <summary>Forwards an order to the filesystem's actor, or drops it if the filesystem is unknown.</summary>
     public sealed record Deliver(FstProtocol.IOrder Order, IActorRef Sender)
     {
-        /// <summary>It comes from another gateway, and goes to no further one.</summary>
+        /// <summary>Whether the order came from another gateway and must not be forwarded to a third.</summary>
         internal bool IsPassedOn { get; init; }
     }
 
-    /// <summary>The node there has left, or can't be reached: its filesystems are offline until they report.</summary>
+    /// <summary>Marks the filesystems of a departed or unreachable node as offline until they report.</summary>
     public sealed record NodeLost(Address Node);
 
-    /// <summary>The node there is reached again.</summary>
+    /// <summary>Signals that a node is reachable again.</summary>
     public sealed record NodeReached(Address Node);
 
-    /// <summary>The data ports of these filesystems refuse connections: offline until they report again.</summary>
+    /// <summary>Marks filesystems whose data ports refuse connections as offline until they report again.</summary>
     public sealed record PortsRefuse(ImmutableArray<FsId> Filesystems);
 
-    /// <summary>A node with an uplink has reported. Its filesystems that are not named are as they were.</summary>
-    /// <param name="Node">Its run.</param>
-    /// <param name="Uplink">Takes the orders for its filesystems.</param>
-    /// <param name="Silent">It no longer speaks for these.</param>
+    /// <summary>A report from a disk-only node. Unlisted filesystems are unchanged.</summary>
+    /// <param name="Node">The name of the node's incarnation.</param>
+    /// <param name="Uplink">The actor that receives orders for the node's filesystems.</param>
+    /// <param name="Silent">The filesystems that stopped reporting.</param>
     internal sealed record LinkReported(
         string Node,
         IActorRef Uplink,
@@ -54,16 +54,16 @@ public static class ViewProtocol
     {
         public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
 
-        /// <summary>How far its clock is ahead of this node's.</summary>
+        /// <summary>How far the reporting node's clock is ahead of the local clock.</summary>
         public TimeSpan Ahead { get; init; }
     }
 
-    /// <param name="Via">The hub of another gateway that passes orders on to the node; null: they go directly.</param>
+    /// <param name="Via">The other gateway's hub that forwards orders to the node, or null if direct.</param>
     internal sealed record LinkRouted(string Node, IActorRef? Via);
 
-    /// <summary>No gateway hears that run of a node any more.</summary>
+    /// <summary>Signals that no gateway receives heartbeats from this node incarnation any more.</summary>
     internal sealed record LinkLost(string Node);
 
-    /// <summary>Time to publish.</summary>
+    /// <summary>Triggers publishing the view if it has changed.</summary>
     public sealed record Publish;
 }

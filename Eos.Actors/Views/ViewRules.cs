@@ -12,13 +12,13 @@ namespace Eos.Views;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewRules
 {
-    /// <summary>Of a node that has not reported.</summary>
+    /// <summary>The age shown for a node that has never reported.</summary>
     private static readonly TimeSpan NeverHeard = TimeSpan.FromDays(365 * 50);
 
     public static ImmutableArray<FsView> Filesystems(ViewState s, Instant now, TimeSpan offlineAfter) =>
         [.. s.Filesystems.Values.Select(h => ViewOf(h, now, offlineAfter))];
 
-    /// <summary>Only these, in their order; those that are not known are left out.</summary>
+    /// <summary>Returns the given filesystems in the same order, skipping unknown ones.</summary>
     internal static IEnumerable<FsView> Filesystems(
         ViewState s,
         IEnumerable<FsId> wanted,
@@ -27,13 +27,13 @@ public static class ViewRules
     ) => Find(s, wanted).Select(h => ViewOf(h, now, offlineAfter));
 
     /// <summary>
-    /// Nodes by host and port, and those that are configured only. A node is as old as the youngest report of its
-    /// filesystems.
+    /// Returns all reporting or configured nodes, sorted by host and port. A node's age is that of the latest report of
+    /// its filesystems.
     /// </summary>
     public static ImmutableArray<NodeView> Nodes(ViewState s, Instant now, TimeSpan offlineAfter) =>
         Nodes(s, s.Filesystems.Values, now, offlineAfter);
 
-    /// <summary>The same as if there were only these filesystems.</summary>
+    /// <summary>Returns the nodes, taking only the given filesystems into account.</summary>
     internal static ImmutableArray<NodeView> Nodes(
         ViewState s,
         IEnumerable<ViewState.Heard> filesystems,
@@ -53,7 +53,7 @@ public static class ViewRules
         ];
     }
 
-    /// <summary>Groups that have filesystems, and those that are configured only.</summary>
+    /// <summary>Returns all groups that have filesystems or are configured.</summary>
     public static ImmutableArray<GroupView> Groups(ViewState s, Instant now, TimeSpan offlineAfter)
     {
         var members = s.Filesystems.Values.ToLookup(h => h.Report.Identity.Group, StringComparer.Ordinal);
@@ -70,7 +70,7 @@ public static class ViewRules
         ];
     }
 
-    /// <summary>Spaces that have filesystems, and those that are configured only.</summary>
+    /// <summary>Returns all spaces that have filesystems or are configured.</summary>
     public static ImmutableArray<SpaceView> Spaces(ViewState s, Instant now, TimeSpan offlineAfter)
     {
         var members = s.Filesystems.Values.ToLookup(h => h.Report.Identity.Space, StringComparer.Ordinal);
@@ -88,7 +88,7 @@ public static class ViewRules
         ];
     }
 
-    /// <summary>Filesystems that have started and not yet been ordered to look for what earlier runs left.</summary>
+    /// <summary>Returns the booted filesystems that have not yet been ordered to run their startup sweep.</summary>
     public static ImmutableArray<FsId> Unswept(ViewState s) =>
         [
             .. s
@@ -97,7 +97,7 @@ public static class ViewRules
                 .Select(r => r.Identity.Id),
         ];
 
-    /// <summary>What policies need to know of the spaces.</summary>
+    /// <summary>Returns the state of each space for evaluating policies.</summary>
     public static ImmutableDictionary<string, SpaceFacts> SpaceFacts(ViewState s, Instant now, TimeSpan offlineAfter)
     {
         var spaces = s.Spaces;
@@ -116,11 +116,11 @@ public static class ViewRules
             );
     }
 
-    /// <summary>What placement chooses from.</summary>
+    /// <summary>Returns the filesystems that placement chooses from.</summary>
     public static ImmutableArray<Candidate> Candidates(ViewState s, Instant now, TimeSpan offlineAfter) =>
         [.. Candidates(s, s.Filesystems.Keys, now, offlineAfter)];
 
-    /// <summary>Only these; those that are not known are left out.</summary>
+    /// <summary>Returns the placement candidates for the given filesystems, skipping unknown ones.</summary>
     internal static IEnumerable<Candidate> Candidates(
         ViewState s,
         IEnumerable<FsId> wanted,
@@ -132,7 +132,7 @@ public static class ViewRules
         return Find(s, wanted).Select(h => rules.Of(Seat.Of(h), h.Report.Identity.Space, h.Report.Identity.Group));
     }
 
-    /// <summary>Those of the filesystems that serve their replicas now.</summary>
+    /// <summary>Returns the given locations that can currently serve their replicas.</summary>
     public static ImmutableArray<Holder> Holders(
         ViewState s,
         ImmutableArray<FsId> locations,
@@ -153,7 +153,7 @@ public static class ViewRules
                 }),
         ];
 
-    /// <summary>Where the filesystems are reached, in their order; those that are not known are left out.</summary>
+    /// <summary>Returns the endpoints of the filesystems in the same order, skipping unknown ones.</summary>
     public static ImmutableArray<ReplicaPlace> Places(ViewState s, ImmutableArray<FsId> filesystems) =>
         [
             .. filesystems
@@ -166,13 +166,13 @@ public static class ViewRules
                 }),
         ];
 
-    /// <summary>The same of those that run in other processes: whether their ports answer has to be asked.</summary>
+    /// <summary>Returns the endpoints of filesystems in other processes, whose ports must be probed.</summary>
     public static ImmutableArray<ReplicaPlace> RemotePlaces(ViewState s, IEnumerable<FsId> filesystems) =>
         Places(s, [.. filesystems.Where(fs => s.Filesystems.TryGetValue(fs, out var heard) && !heard.IsHere)]);
 
     /// <summary>
-    /// The same filesystems with those nearest to the geotag first, and among them this node's, so that no bytes take a
-    /// detour.
+    /// Sorts filesystems by proximity to the geotag. With <c>prefersOwn</c>, local ones win ties, to avoid an extra
+    /// network hop.
     /// </summary>
     internal static ImmutableArray<FsId> WithNearestFirst(
         ViewState s,
@@ -191,13 +191,13 @@ public static class ViewRules
                 ),
             ];
 
-    /// <summary>Filesystems that were lost so lately that they may come back, or are back and boot.</summary>
+    /// <summary>Returns recently lost filesystems that may still return, or that are booting again.</summary>
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
         s
             .Unusual.Where(h => (h.LostAt ?? h.WasLostAt) is { } at && now - at < patience)
             .Select(h => h.Report.Identity.Id);
 
-    /// <summary>The filesystems of nodes that are drained for a restart, whether they serve or not.</summary>
+    /// <summary>Returns the filesystems, online or not, of nodes that are drained for a restart.</summary>
     internal static ImmutableArray<FsId> Drained(ViewState s) =>
         s.Configuration.Drained.IsEmpty
             ? []

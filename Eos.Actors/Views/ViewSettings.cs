@@ -18,9 +18,9 @@ public sealed record ViewSettings
 
     public static ViewSettings From(Settings s) => new(s.Duration("offline-after"), s.Duration("publish-interval"));
 
-    /// <summary>A filesystem that was silent for longer counts as offline.</summary>
+    /// <summary>The time without a report after which a filesystem is considered offline.</summary>
     public TimeSpan OfflineAfter { get; }
 
-    /// <summary>How often the view is handed to its readers when reports came in.</summary>
+    /// <summary>The interval at which a changed view is published to subscribers.</summary>
     public TimeSpan PublishInterval { get; }
 }

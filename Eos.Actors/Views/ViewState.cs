@@ -36,17 +36,17 @@ public sealed record ViewState(
     internal ViewIndex Index =>
         Kept is { } kept && ReferenceEquals(kept.Of, Filesystems) ? kept.Index : ViewIndex.Of(Filesystems.Values);
 
-    /// <summary>Changes when a filesystem comes or goes: under one configuration they only come.</summary>
+    /// <summary>A token that changes whenever a filesystem is added or removed.</summary>
     internal (ViewConfiguration Configuration, int Count) Roll => (Configuration, Filesystems.Count);
 
-    /// <summary>The filesystems of <see cref="ViewIndex.Unusual"/>, in the order of their numbers.</summary>
+    /// <summary>The filesystems in <see cref="ViewIndex.Unusual"/>, sorted by fsid.</summary>
     internal IEnumerable<Heard> Unusual => Index.Unusual.Select(fs => Filesystems[fs]);
 
-    /// <summary>It is of other filesystems in a view that was not made by the methods here.</summary>
+    /// <summary>The cached index and its source. It is stale if other code replaced the filesystems.</summary>
     private (object Of, ViewIndex Index)? Kept { get; init; }
 
-    /// <summary>By the clock of this node, so that clocks of other nodes do not matter.</summary>
-    /// <param name="At">Null: it has not reported.</param>
+    /// <summary>A filesystem's last report, timed by the local clock so that clock skew does not matter.</summary>
+    /// <param name="At">The time of receipt, or null if the filesystem has not reported.</param>
     public sealed record Heard(FstProtocol.FsReport Report, Instant? At)
     {
         public Instant? At
@@ -55,45 +55,45 @@ public sealed record ViewState(
             init;
         } = At;
 
-        /// <summary>Its node is on, and its group not off.</summary>
+        /// <summary>Whether the filesystem's node is on and its group is not off.</summary>
         public bool IsOn { get; init; } = true;
 
-        /// <summary>Its group gives its files away.</summary>
+        /// <summary>Whether the filesystem's group is being drained.</summary>
         public bool IsGroupDraining { get; init; }
 
         public FsConfiguration Configured { get; init; } = FsConfiguration.None;
 
         /// <summary>
-        /// How far the clock of its node was ahead of this node's, less the report's time on the way.
+        /// How far the reporting node's clock was ahead of the local clock, minus the report's transit time.
         /// </summary>
         public TimeSpan Ahead { get; init; }
 
-        /// <summary>The better of the last two: one report may have waited somewhere.</summary>
+        /// <summary>The larger of the last two clock offsets, since one report may have been delayed.</summary>
         public TimeSpan ClockOffset
         {
             get => Pulse?.Last.ClockOffset ?? field;
             init;
         }
 
-        /// <summary>Since when it is known not to serve, whatever it said last. The next report ends that.</summary>
+        /// <summary>The time since which the filesystem is known to be offline. The next report clears it.</summary>
         public Instant? LostAt { get; init; }
 
         public bool IsLost => LostAt is not null;
 
-        /// <summary>It is back and boots: since when it was lost.</summary>
+        /// <summary>The time at which the filesystem was lost, while it is booting again.</summary>
         internal Instant? WasLostAt { get; init; }
 
-        /// <summary>It runs in this process.</summary>
+        /// <summary>Whether the filesystem runs in this process.</summary>
         public bool IsHere { get; init; }
 
-        /// <summary>Null: its node has no uplink, and sends every report.</summary>
+        /// <summary>The node's heartbeat state, or null if it has no uplink and sends every report.</summary>
         internal NodePulse? Pulse { get; init; }
 
         internal FstProtocol.FsSystem System => Pulse?.Last.System ?? Report.System;
     }
 
-    /// <summary>Takes a report unless a newer one of that filesystem is known.</summary>
-    /// <param name="isHere">It comes from this process.</param>
+    /// <summary>Applies a report, unless the view already has it or a newer one of that filesystem.</summary>
+    /// <param name="isHere">Whether the report comes from this process.</param>
     public ViewState Apply(FstProtocol.FsReport report, Instant now, bool isHere = false)
     {
         var id = report.Identity.Id;
@@ -112,7 +112,7 @@ public sealed record ViewState(
         return With(id, heard);
     }
 
-    /// <summary>The same for a node with an uplink. After a silence it sends its last reports again.</summary>
+    /// <summary>Applies a report from a disk-only node, which resends its last reports after an outage.</summary>
     internal ViewState Apply(FstProtocol.FsReport report, NodePulse pulse)
     {
         var id = report.Identity.Id;
@@ -132,13 +132,13 @@ public sealed record ViewState(
         );
     }
 
-    /// <summary>The filesystem ages from now on, although its node is heard.</summary>
+    /// <summary>Stops the node's heartbeats from renewing the filesystem, so that it times out.</summary>
     internal ViewState WithSilent(FsId id, NodePulse pulse) =>
         Reported.TryGetValue(id, out var heard) && heard.Pulse == pulse
             ? With(id, heard with { Pulse = pulse.Stopped() })
             : this;
 
-    /// <summary>These filesystems serve nobody since that moment; null: they may serve again.</summary>
+    /// <summary>Marks filesystems as offline since a time, or clears the mark if that is null.</summary>
     public ViewState WithLost(IEnumerable<FsId> filesystems, Instant? since)
     {
         var next = this;
@@ -151,7 +151,7 @@ public sealed record ViewState(
         return next;
     }
 
-    /// <summary>Takes the newest configuration.</summary>
+    /// <summary>Applies a new configuration.</summary>
     public ViewState Apply(ViewConfiguration configuration)
     {
         var all = Reported
@@ -163,14 +163,14 @@ public sealed record ViewState(
         return next with { Kept = (all, next.Index) };
     }
 
-    /// <summary>With this configuration, unless it has a newer one.</summary>
+    /// <summary>Applies the configuration only if it is newer than the current one.</summary>
     public ViewState AtLeast(ViewConfiguration configuration) =>
         Configuration.Version >= configuration.Version ? this : Apply(configuration);
 
     private static Instant? WasLostAt(Heard? known, FstProtocol.FsReport report) =>
         report.Health.Boot == FstProtocol.BootStatus.Booting ? known?.LostAt ?? known?.WasLostAt : null;
 
-    /// <summary>Above 0: the known report is the newer one.</summary>
+    /// <summary>Compares the known report with a new one. The result is positive if the known one is newer.</summary>
     private static int Compare(Heard? known, FstProtocol.FsReport report) =>
         known?.Report is { } last
             ? (last.Incarnation, last.Sequence).CompareTo((report.Incarnation, report.Sequence))
@@ -196,8 +196,8 @@ public sealed record ViewState(
     ) => heard is null ? all.Remove(id) : all.SetItem(id, heard);
 
     /// <summary>
-    /// A filesystem as it is configured; null: it is not registered. One whose label is another's than the one with its
-    /// number is not believed.
+    /// Applies the configuration to a filesystem, or returns null if it is not registered. A report whose uuid differs
+    /// from the one configured for its fsid is ignored.
     /// </summary>
     private static Heard? As(ViewConfiguration configuration, FsId id, Heard? heard)
     {
@@ -235,7 +235,7 @@ public sealed record ViewState(
         return configured == heard ? heard : configured;
     }
 
-    /// <summary>What can be said of a filesystem that is configured and has not reported.</summary>
+    /// <summary>Creates a placeholder report for a configured filesystem that has not reported.</summary>
     private static FstProtocol.FsReport Unheard(FsId id, FsConfiguration keys)
     {
         var place = keys[FsConfiguration.HostKey];

@@ -8,21 +8,21 @@ using System.Text;
 namespace Eos.Wire;
 
 /// <summary>
-/// Reads protobuf wire format by field number. What is unknown is skipped, what is absent is zero, empty or null.
-/// Malformed bytes are an <see cref="InvalidDataException"/>.
+/// Reads the protobuf wire format by field number. Unknown fields are skipped, and absent fields are zero, empty or
+/// null. Malformed input causes an <see cref="InvalidDataException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FieldReader
 {
-    /// <summary>Fields for which a reader keeps room from one message to the next.</summary>
+    /// <summary>The max capacity of the field array that a reader keeps between messages.</summary>
     private const int MaxKept = 4096;
 
     private static readonly FieldReader Nothing = new(ReadOnlyMemory<byte>.Empty);
 
-    /// <summary>Instead of the number of fields: whoever still reads gets an exception.</summary>
+    /// <summary>The field count of a closed reader, which makes any further read throw.</summary>
     private const int Closed = -1;
 
-    /// <summary>A thread's reader while nobody uses it.</summary>
+    /// <summary>The thread's cached reader, or null while it is in use.</summary>
     [ThreadStatic]
     private static FieldReader? _free;
 
@@ -31,15 +31,15 @@ public sealed class FieldReader
     private Field[] _found = [];
     private int _count;
 
-    /// <summary>Reads the messages within this one, one after the other.</summary>
+    /// <summary>The reader that is reused for nested messages.</summary>
     private FieldReader? _inner;
 
     public FieldReader(ReadOnlyMemory<byte> body) => Open(body);
 
-    /// <summary>An empty message whose reading is written down.</summary>
+    /// <summary>Creates a reader of an empty message that records the fields read in the contract.</summary>
     internal FieldReader(WireContract contract) => _contract = contract;
 
-    /// <summary>Reads a whole message. Its reader must not be used after that.</summary>
+    /// <summary>Reads a whole message. The codec must not use the reader afterwards.</summary>
     public static T Read<T>(ReadOnlyMemory<byte> body, Shape<T> shape)
     {
         var reader = _free ?? new FieldReader(ReadOnlyMemory<byte>.Empty);
@@ -119,10 +119,10 @@ public sealed class FieldReader
             _found = [];
     }
 
-    /// <param name="Value">The number; of bytes, where they start and, in the lower half, how many there are.</param>
+    /// <param name="Value">The number or, for bytes, the offset (high 32 bits) and length (low 32).</param>
     private readonly record struct Field(int Number, WireKind Kind, ulong Value);
 
-    /// <summary>Of the same message, and may be kept.</summary>
+    /// <summary>Returns a reader of the same message that stays valid after this one is closed.</summary>
     public FieldReader Copy() => new(_body);
 
     public ulong UInt(int field) => Optional(field, "uint") ?? 0;
@@ -145,7 +145,7 @@ public sealed class FieldReader
         return Last(field, WireKind.Fixed64) is { } found ? BitConverter.UInt64BitsToDouble(found.Value) : 0;
     }
 
-    /// <summary>The bits of a number of fixed length, as programs of EOS send them.</summary>
+    /// <summary>Reads the raw bits of a fixed-length number, as sent by the programs of CERN's EOS.</summary>
     public ulong Bits(int field) => (Last(field, WireKind.Fixed64) ?? Last(field, WireKind.Fixed32))?.Value ?? 0;
 
     public string Text(int field)
@@ -154,7 +154,7 @@ public sealed class FieldReader
         return Last(field, WireKind.Bytes) is { } found ? Encoding.UTF8.GetString(Slice(found).Span) : "";
     }
 
-    /// <summary>As <see cref="Text"/>; a long one that comes often is one string.</summary>
+    /// <summary>Reads a string like <see cref="Text"/>, but reuses one instance for long, frequent values.</summary>
     public string SharedText(int field)
     {
         Note(field, "text");
@@ -167,14 +167,14 @@ public sealed class FieldReader
         return Last(field, WireKind.Bytes) is { } found ? Slice(found) : default;
     }
 
-    /// <summary>A message within the message; of an absent one, all is absent.</summary>
+    /// <summary>Reads a nested message. If it is absent, all its fields are read as absent.</summary>
     public T Part<T>(int field, Shape<T> shape)
     {
         Note(field, shape);
         return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : shape.Read(Nothing);
     }
 
-    /// <summary>A message within the message, or null.</summary>
+    /// <summary>Reads a nested message, or returns null if it is absent.</summary>
     public T? OptionalPart<T>(int field, Shape<T> shape)
         where T : class
     {
@@ -182,7 +182,7 @@ public sealed class FieldReader
         return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : null;
     }
 
-    /// <summary>A value within the message, or null.</summary>
+    /// <summary>Reads a nested value type, or returns null if it is absent.</summary>
     public T? OptionalValue<T>(int field, Shape<T> shape)
         where T : struct
     {
@@ -215,7 +215,7 @@ public sealed class FieldReader
         var span = Slice(found).Span;
         var count = 0;
         foreach (var b in span)
-            count += b < 0x80 ? 1 : 0; // the last byte of each number
+            count += b < 0x80 ? 1 : 0; // Counts the last byte of each varint.
         var values = new ulong[count];
         var at = 0;
         for (var i = 0; i < count; i++)
@@ -248,7 +248,7 @@ public sealed class FieldReader
         return ImmutableCollectionsMarshal.AsImmutableArray(values);
     }
 
-    /// <summary>The number that <see cref="FieldWriter.Kind"/> wrote, and the fields behind it.</summary>
+    /// <summary>Returns the prefix written by <see cref="FieldWriter.Kind"/>, and the fields that follow it.</summary>
     public static uint Kind(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> fields)
     {
         var at = 0;

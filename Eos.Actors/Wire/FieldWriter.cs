@@ -7,24 +7,21 @@ using System.Text;
 namespace Eos.Wire;
 
 /// <summary>
-/// Writes protobuf wire format. Absent and zero are the same: zero, empty and null are not written, except by
-/// <see cref="Optional"/>.
+/// Writes the protobuf wire format. Zero, empty and null values are omitted, except by <see cref="Optional"/>.
 /// </summary>
-/// <param name="room">Bytes expected; what is longer costs a copy.</param>
+/// <param name="room">The initial buffer size in bytes. A longer message costs a copy.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FieldWriter(int room = 256)
 {
     private byte[] _buffer = new byte[room];
     private int _length;
 
-    /// <summary>What is written so far, without a copy: the writer must not be used any more.</summary>
+    /// <summary>The bytes written so far, without a copy. The writer must not be used afterwards.</summary>
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, _length);
 
     public byte[] ToArray() => _buffer.AsSpan(0, _length).ToArray();
 
-    /// <summary>
-    /// Forgets what is written, to be used again; false if its buffer has become too large to be kept.
-    /// </summary>
+    /// <summary>Resets the writer for reuse. Returns false if its buffer has grown too large to keep.</summary>
     internal bool Clear(int maxCapacity)
     {
         _length = 0;
@@ -38,7 +35,7 @@ public sealed class FieldWriter(int room = 256)
         Optional(field, value);
     }
 
-    /// <summary>Zero is written too: null and zero differ.</summary>
+    /// <summary>Writes a number unless it is null. Zero is written too, so that it differs from null.</summary>
     public void Optional(int field, ulong? value)
     {
         if (value is not { } known)
@@ -47,7 +44,7 @@ public sealed class FieldWriter(int room = 256)
         Varint(known);
     }
 
-    /// <summary>Signed, small when near zero (zigzag).</summary>
+    /// <summary>Writes a signed number in zigzag encoding, which is short for values near zero.</summary>
     public void Int(int field, long value) => UInt(field, (ulong)(value << 1) ^ (ulong)(value >> 63));
 
     public void Flag(int field, bool value) => UInt(field, value ? 1u : 0u);
@@ -79,7 +76,7 @@ public sealed class FieldWriter(int room = 256)
         value.CopyTo(Reserve(value.Length));
     }
 
-    /// <summary>The sixteen bytes of an id, in the order in which it is read aloud.</summary>
+    /// <summary>Writes the 16 bytes of an id in big-endian order, as in its text form.</summary>
     public void Id(int field, Guid value)
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -87,7 +84,7 @@ public sealed class FieldWriter(int room = 256)
         Bytes(field, bytes);
     }
 
-    /// <summary>A message within the message; null is not written.</summary>
+    /// <summary>Writes a nested message, unless it is null.</summary>
     public void Part<T>(int field, Shape<T> shape, T? value)
         where T : class
     {
@@ -95,18 +92,18 @@ public sealed class FieldWriter(int room = 256)
             Nested(field, shape, value);
     }
 
-    /// <summary>A value within the message.</summary>
+    /// <summary>Writes a value type as a nested message.</summary>
     public void Value<T>(int field, Shape<T> shape, T value)
         where T : struct => Nested(field, shape, value);
 
-    /// <summary>Each as a message of the same field number, in order.</summary>
+    /// <summary>Writes the values in order, as repeated nested messages with the same field number.</summary>
     public void Parts<T>(int field, Shape<T> shape, IEnumerable<T> values)
     {
         foreach (var value in values)
             Nested(field, shape, value);
     }
 
-    /// <summary>Packed: one field with all numbers.</summary>
+    /// <summary>Writes the numbers as one packed field.</summary>
     public void UInts(int field, IReadOnlyCollection<ulong> values)
     {
         if (values.Count == 0)
@@ -117,7 +114,7 @@ public sealed class FieldWriter(int room = 256)
             Varint(value);
     }
 
-    /// <summary>Packed: one field with all strings, each behind its length; empty ones too.</summary>
+    /// <summary>Writes all byte strings, including empty ones, as one field, each prefixed with its length.</summary>
     public void ByteStrings(int field, ImmutableArray<ReadOnlyMemory<byte>> values)
     {
         if (values.IsEmpty)
@@ -134,13 +131,13 @@ public sealed class FieldWriter(int room = 256)
         }
     }
 
-    /// <summary>A number before all fields, for bytes that say themselves what they are.</summary>
+    /// <summary>Writes a type number before all fields, which makes the bytes self-describing.</summary>
     public void Kind(uint kind) => Varint(kind);
 
     private void Nested<T>(int field, Shape<T> codec, T value)
     {
         Tag(field, WireKind.Bytes);
-        Reserve(1); // enough for the length of most
+        Reserve(1); // One byte holds the length of most messages.
         var start = _length;
         codec.Write(value, this);
         var size = _length - start;
@@ -186,7 +183,7 @@ public sealed class FieldWriter(int room = 256)
     }
 }
 
-/// <summary>The kinds of field in protobuf's wire format.</summary>
+/// <summary>The wire types of the protobuf format.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum WireKind
 {

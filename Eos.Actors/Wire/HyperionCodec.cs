@@ -3,7 +3,7 @@ using Hyperion;
 
 namespace Eos.Wire;
 
-/// <summary>Hyperion with version tolerance, for a list of known types. It neither writes nor creates others.</summary>
+/// <summary>Serializes a fixed list of types with version-tolerant Hyperion, and rejects all other types.</summary>
 internal sealed class HyperionCodec(IReadOnlyCollection<Type> known)
 {
     private static readonly Type[] Primitives =
@@ -17,7 +17,7 @@ internal sealed class HyperionCodec(IReadOnlyCollection<Type> known)
         typeof(ulong),
     ];
 
-    // Not WithKnownTypes: it numbers types by their place, so a longer list can't read the bytes of a shorter one.
+    // WithKnownTypes is not used: it numbers types by position, so a longer list cannot read a shorter one's data.
     private readonly Serializer _hyperion = new(
         SerializerOptions
             .Default.WithVersionTolerance(true)
@@ -33,7 +33,7 @@ internal sealed class HyperionCodec(IReadOnlyCollection<Type> known)
         return bytes.ToArray();
     }
 
-    /// <exception cref="SerializationException">For any fault: others would make Akka close the connection.</exception>
+    /// <exception cref="SerializationException">Any error. Other types make Akka disconnect.</exception>
     public object Read(byte[] bytes)
     {
         try
@@ -46,7 +46,7 @@ internal sealed class HyperionCodec(IReadOnlyCollection<Type> known)
         }
     }
 
-    /// <summary>Hyperion asks by the short name when it reads, and by the full name when it writes.</summary>
+    /// <summary>Allows short and full type names, which Hyperion checks on read and write respectively.</summary>
     private sealed class KnownTypes(Type[] types) : ITypeFilter
     {
         private readonly HashSet<string> _names =

@@ -9,8 +9,8 @@ using Hyperion.ValueSerializers;
 namespace Eos.Wire;
 
 /// <summary>
-/// Has Hyperion read the fields of records by name: unknown ones are skipped, and missing ones have their type's
-/// default. By itself it reads them by position, also with its version tolerance.
+/// Makes Hyperion read record fields by name: unknown fields are skipped, and missing ones get their type's default.
+/// Otherwise Hyperion reads fields by position, even with version tolerance enabled.
 /// </summary>
 internal sealed class NamedFields(IReadOnlyCollection<Type> known) : ValueSerializerFactory
 {

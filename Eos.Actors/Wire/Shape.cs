@@ -24,14 +24,14 @@ public abstract record Manifest(string Name, Type Type)
 {
     public abstract byte[] Encode(object message);
 
-    /// <summary>The fields alone, behind what the writer has.</summary>
+    /// <summary>Appends only the message's fields to the writer.</summary>
     public abstract void Write(object message, FieldWriter writer);
 
     public abstract object Decode(ReadOnlyMemory<byte> body);
 
     internal abstract void Describe(WireContract contract);
 
-    /// <summary>A row for <typeparamref name="T"/>.</summary>
+    /// <summary>Creates the manifest for <typeparamref name="T"/>.</summary>
     public static Manifest Create<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
         where T : class => new Typed<T>(new Shape<T>(name, write, read));
 

@@ -4,18 +4,18 @@ using System.Text;
 namespace Eos.Wire;
 
 /// <summary>
-/// Long texts that come with message after message, as the rules of access that all directories of a tree took over.
-/// Equal bytes become one string, which is found without making another. The last ones are held, at most 12 MiB of
-/// them. Lock-free: a race makes a copy more.
+/// Deduplicates long strings that recur in many messages, such as an ACL inherited by all directories of a tree. Equal
+/// bytes map to one string, found without allocating. Caches at most 12 MiB of recent strings. Lock-free: a race only
+/// creates an extra copy.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SharedTexts
 {
-    /// <summary>In bytes. Shorter ones cost less than the search; longer ones would be too much to hold.</summary>
+    /// <summary>The cached lengths in bytes. Shorter strings are cheaper to decode, longer ones too large.</summary>
     private const int Shortest = 1 << 10;
     private const int Longest = 64 << 10;
 
-    /// <summary>Bytes at the beginning, in the middle and at the end that decide about the slot.</summary>
+    /// <summary>The number of bytes hashed at the start, middle and end of a string to choose its slot.</summary>
     private const int Sample = 64;
 
     private static readonly Known?[] Slots = new Known?[64];

@@ -1,14 +1,14 @@
 namespace Eos.Wire;
 
 /// <summary>
-/// Writes down which fields every message has, by reading an empty one of each: the text of wire.contract.txt.
+/// Generates wire.contract.txt, which lists the fields of every message, by reading an empty one of each.
 /// </summary>
 internal sealed class WireContract
 {
     private readonly SortedDictionary<string, SortedDictionary<int, string>> _rows = new(StringComparer.Ordinal);
     private readonly Stack<SortedDictionary<int, string>> _open = new();
 
-    /// <summary>One line a message or part: `name 1:kind 2:kind`, sorted.</summary>
+    /// <summary>Returns one sorted line per message or nested type, in the form <c>name 1:kind 2:kind</c>.</summary>
     public static string Write(IEnumerable<Manifest> manifests)
     {
         var contract = new WireContract();

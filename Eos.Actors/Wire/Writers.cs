@@ -1,11 +1,9 @@
 namespace Eos.Wire;
 
-/// <summary>
-/// A thread's writer, kept from one message to the next; who needs one within another's writing gets a new one.
-/// </summary>
+/// <summary>Caches one writer per thread between messages. A nested call gets a new writer.</summary>
 internal static class Writers
 {
-    /// <summary>In bytes: enough for the batches of a busy log.</summary>
+    /// <summary>The max buffer size of a cached writer, in bytes. Large enough for the batches of a busy log.</summary>
     private const int MaxCapacity = 1 << 20;
 
     [ThreadStatic]

@@ -9,7 +9,7 @@ using Eos.Wire;
 
 namespace Eos.Workflows;
 
-/// <summary>Tells other systems of an event. Each call returns when the other side has taken it.</summary>
+/// <summary>Notifies external systems of an event. Each call completes when the receiver has accepted it.</summary>
 internal static class Notices
 {
     private const int RedisPort = 6379,
@@ -20,7 +20,7 @@ internal static class Notices
     /// <summary>The reply to PUBLISH is the number of clients that have received the message.</summary>
     private const string NoSubscribers = ":0";
 
-    /// <exception cref="SmtpException">It was not taken.</exception>
+    /// <exception cref="SmtpException">The mail was not accepted.</exception>
     public static async Task MailAsync(
         WorkflowAction.Mail mail,
         WorkflowJob job,
@@ -35,7 +35,7 @@ internal static class Notices
         await client.SendMailAsync(message, cancel);
     }
 
-    /// <exception cref="IOException">It was not taken; also as what sockets and HTTP throw.</exception>
+    /// <exception cref="IOException">Delivery failed. Socket and HTTP exceptions also propagate.</exception>
     public static Task SendAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel) =>
         notice.Protocol switch
         {
@@ -57,7 +57,7 @@ internal static class Notices
         answer.EnsureSuccessStatusCode();
     }
 
-    /// <summary>One call of gRPC without TLS, whose message has the text in field 1.</summary>
+    /// <summary>Makes one gRPC call without TLS, with the JSON text in field 1 of the request.</summary>
     private static async Task CallAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel)
     {
         var message = new FieldWriter();
@@ -86,7 +86,7 @@ internal static class Notices
             throw new IOException("the gRPC response does not report success");
     }
 
-    /// <summary>Reads field 1 of the response, after the five bytes that begin a frame.</summary>
+    /// <summary>Reads the success flag, field 1 of the response, after the 5-byte frame header.</summary>
     private static bool IsSuccess(byte[] frame)
     {
         try
@@ -120,7 +120,7 @@ internal static class Notices
 
     private static string Bulk(string text) => $"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n";
 
-    /// <summary>Sends the text, and reads lines until one begins as that of success or that of failure.</summary>
+    /// <summary>Sends the text and reads lines until one starts with the success or the failure prefix.</summary>
     private static async Task ExchangeAsync(
         WorkflowAction.Notice notice,
         int defaultPort,

@@ -5,16 +5,16 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>Runs one program of a workflow, without a shell. It gets the event as JSON on standard input.</summary>
+/// <summary>Runs a workflow program without a shell, passing the event as JSON on standard input.</summary>
 internal static class ProgramRun
 {
-    /// <summary>Characters of each output that are kept: the last ones.</summary>
+    /// <summary>The min number of characters kept from the end of each output stream.</summary>
     private const int MaxKept = 128 << 10;
 
-    /// <summary>For the rest of the output: a child of the program may keep the pipes open.</summary>
+    /// <summary>The timeout for output after the exit, since a child process may keep the pipes open.</summary>
     private static readonly TimeSpan AfterExit = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="OperationCanceledException">The program was killed, with its children.</exception>
+    /// <exception cref="OperationCanceledException">The program and its child processes were killed.</exception>
     public static async Task<WorkflowOutcome> RunAsync(
         string file,
         IEnumerable<string> arguments,
@@ -66,7 +66,7 @@ internal static class ProgramRun
         }
         catch (Exception unread) when (unread is IOException or OperationCanceledException)
         {
-            // most programs do not read it
+            // Most programs do not read their standard input.
         }
     }
 
@@ -82,7 +82,7 @@ internal static class ProgramRun
         }
         catch (OperationCanceledException)
         {
-            // the program has ended
+            // The program has exited, so the output read so far is returned.
         }
         return text.ToString();
     }

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>Where the entry of a queue goes after a run.</summary>
+/// <summary>Decides which queue a workflow entry moves to after a run.</summary>
 internal static class RetryRules
 {
     private const uint TapeTries = 25,
@@ -12,9 +12,9 @@ internal static class RetryRules
         NoticeTries = 10,
         NoticeDelay = 60;
 
-    /// <param name="retries">So many were made before this run.</param>
-    /// <param name="attributes">Of the file's directory.</param>
-    /// <returns>The queue; of that of retries also how long it waits there.</returns>
+    /// <param name="retries">The number of retries before this run.</param>
+    /// <param name="attributes">The attributes of the file's directory.</param>
+    /// <returns>The next queue and, for the retry queue, the delay.</returns>
     public static (string Queue, TimeSpan Delay) After(
         WorkflowOutcome outcome,
         string action,
@@ -30,7 +30,7 @@ internal static class RetryRules
             isProgram ? (0u, 0u)
             : action.StartsWith("proto", StringComparison.Ordinal) ? (TapeTries, TapeDelay)
             : (NoticeTries, NoticeDelay);
-        // nobody knows how far a program has come that was interrupted
+        // An interrupted program may have done part of its work, so the retry limit applies to it too.
         var mayPass = !isProgram || (Errno)outcome.Code is Errno.TryAgain or Errno.Interrupted;
         if (!mayPass || retries >= Number("max", tries))
             return (WorkflowNames.Failed, default);

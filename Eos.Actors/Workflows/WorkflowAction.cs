@@ -5,12 +5,12 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>What the value of an attribute `sys.workflow.EVENT.WORKFLOW` says is to be done.</summary>
+/// <summary>The action defined by the value of an attribute <c>sys.workflow.EVENT.WORKFLOW</c>.</summary>
 internal abstract record WorkflowAction
 {
     private static readonly string[] Protocols = ["http", "grpc", "qclient", "redis", "activemq"];
 
-    /// <exception cref="EosException">EINVAL: it says nothing.</exception>
+    /// <exception cref="EosException">EINVAL if the text is not a valid action.</exception>
     public static WorkflowAction Parse(string text) =>
         text.Split(':', 2) switch
         {
@@ -60,7 +60,7 @@ internal abstract record WorkflowAction
             : throw Invalid($"'{text}' is no number of 1 to {max}");
     }
 
-    /// <summary>Words end at blanks, but not between quotes. This comes before placeholders are filled in.</summary>
+    /// <summary>Splits arguments at whitespace outside quotes. This runs before placeholders are substituted.</summary>
     private static ImmutableArray<string> Split(string text)
     {
         var args = ImmutableArray.CreateBuilder<string>();
@@ -89,12 +89,12 @@ internal abstract record WorkflowAction
 
     public sealed record Mail(string To, string Text) : WorkflowAction;
 
-    /// <param name="Port">0: the protocol's default one.</param>
+    /// <param name="Port">The port, or 0 for the protocol's default.</param>
     public sealed record Notice(string Protocol, string Place, int Port, string Channel) : WorkflowAction
     {
         public TimeSpan Timeout { get; init; }
     }
 
-    /// <summary>The tape system is told.</summary>
+    /// <summary>Sends the event to the tape system.</summary>
     public sealed record Tape : WorkflowAction;
 }

@@ -10,7 +10,7 @@ using Eos.Traffic;
 
 namespace Eos.Workflows;
 
-/// <summary>Who has caused an event.</summary>
+/// <summary>The identity of the client that caused an event.</summary>
 internal sealed record WorkflowCaller(uint Uid, uint Gid, TransferClient Client)
 {
     public static readonly WorkflowCaller Unknown = new(99, 99, new TransferClient("", "", "", ""));
@@ -32,10 +32,10 @@ internal sealed record WorkflowCaller(uint Uid, uint Gid, TransferClient Client)
             : Unknown;
 }
 
-/// <summary>Something that has happened to a file, or is about to.</summary>
-/// <param name="Name">With `sync::` if it runs in the client's request.</param>
-/// <param name="Record">Null: the file is not stored yet, or not any more.</param>
-/// <param name="Attributes">Those that count in its directory.</param>
+/// <summary>A past or imminent event on a file.</summary>
+/// <param name="Name">The event name, prefixed with <c>sync::</c> if it runs in the client's request.</param>
+/// <param name="Record">Null if the file is not stored yet or was removed.</param>
+/// <param name="Attributes">The effective attributes of the file's directory.</param>
 internal sealed record WorkflowEvent(
     string Name,
     string Workflow,
@@ -47,13 +47,13 @@ internal sealed record WorkflowEvent(
     ImmutableSortedDictionary<string, string> Attributes
 )
 {
-    /// <summary>The id of a request to stage, or what the tape system has said.</summary>
+    /// <summary>The id of a staging request, or the message from the tape system.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>The version on tape that no file has any more; null: the event is about the file as it is.</summary>
+    /// <summary>The tape version that no file uses any more, or null if the event is about the current file.</summary>
     public string? DroppedVersion { get; init; }
 
-    /// <summary>Lists the texts that a program receives and that users can choose.</summary>
+    /// <summary>Returns the user-controlled strings that a program receives.</summary>
     public IEnumerable<string> UserTexts() =>
         Attributes
             .Where(attribute => !attribute.Key.StartsWith(WorkflowNames.Prefix, StringComparison.Ordinal))
@@ -63,7 +63,7 @@ internal sealed record WorkflowEvent(
 }
 
 /// <summary>One run of an action.</summary>
-/// <param name="Id">The same for all runs for one event.</param>
+/// <param name="Id">An id shared by all runs for the same event.</param>
 internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEvent Event, Instant Now)
 {
     private const string Base64 = "base64:";
@@ -71,19 +71,19 @@ internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEve
 
     public string Instance { get; init; } = "";
 
-    /// <summary>The node that runs it.</summary>
+    /// <summary>The node that runs the action.</summary>
     public string Host { get; init; } = "";
 
     public UserBook Users { get; init; } = UserBook.Empty;
 
-    /// <summary>Its entry in a queue; empty: it runs in the client's request.</summary>
+    /// <summary>The job's queue entry, or empty if the job runs in the client's request.</summary>
     public string Entry { get; init; } = "";
 
-    /// <summary>Each `&lt;eos::wfe::NAME&gt;` is replaced once: what it brings stays text.</summary>
+    /// <summary>Replaces each <c>&lt;eos::wfe::NAME&gt;</c> placeholder, without recursive expansion.</summary>
     public string Fill(string text) =>
         Placeholder().Replace(text, found => ValueOf(found.Groups[1].Value) ?? found.Value);
 
-    /// <summary>What notices and the tape system get.</summary>
+    /// <summary>Returns the event as JSON, for notifications and the tape system.</summary>
     public string Json()
     {
         var json = new MemoryStream();
@@ -118,7 +118,7 @@ internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEve
         return Encoding.UTF8.GetString(json.ToArray());
     }
 
-    /// <summary>Null: there is no such placeholder.</summary>
+    /// <summary>Returns the value of a placeholder, or null if the name is unknown.</summary>
     private string? ValueOf(string name) =>
         name.Split(':', 2) switch
         {

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>The names of events, attributes and queues, as EOS has them.</summary>
+/// <summary>The names of workflow events, attributes and queues, as in EOS.</summary>
 internal static class WorkflowNames
 {
     public const string Prefix = "sys.workflow.",
@@ -12,7 +12,7 @@ internal static class WorkflowNames
         Default = "default",
         None = "none";
 
-    /// <summary>Events.</summary>
+    /// <summary>The event names.</summary>
     public const string Create = "create",
         Open = "open",
         CloseWrite = "closew",
@@ -27,7 +27,7 @@ internal static class WorkflowNames
         ArchiveFailed = "archive_failed",
         RetrieveFailed = "retrieve_failed";
 
-    /// <summary>Queues.</summary>
+    /// <summary>The queue names.</summary>
     public const string Queued = "q",
         Running = "r",
         Retried = "e",
@@ -35,7 +35,7 @@ internal static class WorkflowNames
         Gone = "g",
         Done = "d";
 
-    /// <summary>Attributes of the entry of a queue.</summary>
+    /// <summary>The attributes of a queue entry.</summary>
     public const string Action = "sys.action",
         Caller = "sys.vid",
         Path = "sys.wfe.path",
@@ -54,15 +54,15 @@ internal static class WorkflowNames
 
     public static string KeyOf(string name, string workflow) => $"{Prefix}{name}.{workflow}";
 
-    /// <summary>Whether a directory has an action for the event, run at once or queued.</summary>
+    /// <summary>Checks whether a directory has a synchronous or queued action for the event.</summary>
     public static bool Has(ImmutableSortedDictionary<string, string> attributes, string name, string workflow) =>
         attributes.ContainsKey(KeyOf(name, workflow)) || attributes.ContainsKey(KeyOf(Sync + name, workflow));
 
-    /// <summary>Of an event or a workflow: they become parts of paths and keys.</summary>
+    /// <summary>Validates an event or workflow name, which becomes part of paths and keys.</summary>
     public static bool IsName(string text) =>
         text.Length is > 0 and <= LongestName && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
-    /// <summary>Why a directory can't have this attribute; null: it can, or it is none of a workflow.</summary>
+    /// <summary>Returns the error for an invalid workflow attribute, or null for a valid or unrelated one.</summary>
     public static Refusal? Validate(string key, string value)
     {
         if (!key.StartsWith(Prefix, StringComparison.Ordinal))
@@ -86,22 +86,22 @@ internal static class WorkflowNames
     }
 }
 
-/// <summary>The keys of the space `default` for workflows.</summary>
+/// <summary>The workflow settings, which are keys of the space <c>default</c>.</summary>
 internal sealed record WorkflowSwitches(ImmutableSortedDictionary<string, string> Keys)
 {
     public const string Space = "default";
 
-    /// <summary>Events are recorded: on, or paused.</summary>
+    /// <summary>Whether events are recorded, which is the case if <c>wfe</c> is <c>on</c> or <c>paused</c>.</summary>
     public bool Records => Keys.GetValueOrDefault("wfe") is "on" or "paused";
 
     public bool Runs => Keys.GetValueOrDefault("wfe") == "on";
 
     public TimeSpan Interval => TimeSpan.FromSeconds(Number("wfe.interval", 10));
 
-    /// <summary>Queued actions that run at once.</summary>
+    /// <summary>The max number of queued actions that run concurrently.</summary>
     public int AtOnce => Number("wfe.ntx", 1);
 
-    /// <summary>How long entries that have ended are kept.</summary>
+    /// <summary>How long finished entries are kept.</summary>
     public TimeSpan Keep => TimeSpan.FromSeconds(Number("wfe.keeptime", 604_800));
 
     private int Number(string key, int defaultValue) =>

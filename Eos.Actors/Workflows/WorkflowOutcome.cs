@@ -5,9 +5,9 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>What has come of an action.</summary>
-/// <param name="Code">0: done. Of a program its exit code, else an errno; EAGAIN asks for a retry.</param>
-/// <param name="Text">The end of what a program has written, or why the action failed.</param>
+/// <summary>The result of a workflow action.</summary>
+/// <param name="Code">0 on success, otherwise a program's exit code or an errno. EAGAIN requests a retry.</param>
+/// <param name="Text">The end of the program's output, or the error message.</param>
 internal sealed partial record WorkflowOutcome(int Code, string Text)
 {
     private const int LongestText = 2000;
@@ -16,21 +16,21 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
     public static readonly WorkflowOutcome Done = new(0, "");
 
     /// <summary>
-    /// Matches a part of every line that sets an attribute, also if it is written with the octal or hexadecimal escapes
-    /// that `echo` and `printf` expand.
+    /// Matches the marker in every line that sets an attribute, even if it is written with the octal or hexadecimal
+    /// escapes that <c>echo</c> and <c>printf</c> expand.
     /// </summary>
     private static readonly Regex Marker = new(
         string.Concat("fxattr:".Select(c => $@"({c}|\\0*{Convert.ToString(c, 8)}|\\[xu]0*{(int)c:x})")),
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
     );
 
-    /// <summary>Attributes that the program has asked to be set.</summary>
+    /// <summary>The attributes that the program requested to set.</summary>
     public ImmutableSortedDictionary<string, string> OfFile { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
     /// <inheritdoc cref="OfFile"/>
     public ImmutableSortedDictionary<string, string> OfEntry { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
-    /// <summary>As a client is told; null: it is done. A code above those of errno is EIO.</summary>
+    /// <summary>Returns the error for the client, or null on success. A non-errno code becomes EIO.</summary>
     public Refusal? ForClient(string name) =>
         Code == 0
             ? null
@@ -42,8 +42,8 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
     public static WorkflowOutcome Failed(Errno why, string text) => new((int)why, text);
 
     /// <summary>
-    /// Reads the lines `&lt;eos::wfe::path::fxattr:KEY&gt;VALUE` of a program's standard error. If they could be an
-    /// echo of a user's text, they set nothing. The run then fails, so that nobody suppresses an attribute unnoticed.
+    /// Parses the <c>&lt;eos::wfe::path::fxattr:KEY&gt;VALUE</c> lines of a program's standard error. If they could
+    /// echo user input, nothing is set and the run fails, so that no attribute is suppressed silently.
     /// </summary>
     public static WorkflowOutcome OfProgram(int code, string output, string error, WorkflowEvent cause)
     {
@@ -62,7 +62,7 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
         };
     }
 
-    /// <summary>Second halves of characters, with which a text that was cut may begin.</summary>
+    /// <summary>The low surrogates, with which a truncated text may start.</summary>
     private static char[] Surrogates { get; } = [.. Enumerable.Range(0xdc00, 0x400).Select(code => (char)code)];
 
     private static ImmutableSortedDictionary<string, string> AttributesOf(IEnumerable<Match> lines) =>

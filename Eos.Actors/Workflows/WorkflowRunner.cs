@@ -4,11 +4,11 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>Runs the actions of one node. Safe for concurrent use.</summary>
-/// <param name="host">How others reach the node.</param>
+/// <summary>Runs workflow actions on one node. Thread-safe.</summary>
+/// <param name="host">The address at which others reach the node.</param>
 internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : IDisposable
 {
-    /// <summary>Outcomes of synchronous actions that are kept for clients that ask again.</summary>
+    /// <summary>The max number of results of synchronous actions that are kept for retried requests.</summary>
     private const int MaxRemembered = 10_000;
 
     private readonly CancellationTokenSource _end = new();
@@ -16,7 +16,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
     private readonly Dictionary<string, Task<WorkflowOutcome>> _runs = [];
     private readonly Queue<string> _order = new();
 
-    /// <summary>One that kills its programs when the actor system ends.</summary>
+    /// <summary>Creates a runner that kills its programs when the actor system terminates.</summary>
     public static WorkflowRunner For(Akka.Actor.ActorSystem system, string host)
     {
         var runner = new WorkflowRunner(
@@ -27,7 +27,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         return runner;
     }
 
-    /// <summary>For a client's request. If that comes here again, it gets the outcome of the first run.</summary>
+    /// <summary>Runs a job for a client request. A retry of the request gets the result of the first run.</summary>
     public Task<WorkflowOutcome> RunOnceAsync(WorkflowJob job)
     {
         lock (_runs)
@@ -41,7 +41,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         }
     }
 
-    /// <summary>What is cancelled has the outcome EINTR.</summary>
+    /// <summary>Runs a job. A cancelled job has the result EINTR.</summary>
     public async Task<WorkflowOutcome> RunAsync(WorkflowJob job, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -68,7 +68,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         }
     }
 
-    /// <summary>Programs that still run are killed.</summary>
+    /// <summary>Kills the programs that are still running.</summary>
     public void Dispose() => _end.Cancel();
 
     private async Task<WorkflowOutcome> RunInTurnAsync(WorkflowJob job)

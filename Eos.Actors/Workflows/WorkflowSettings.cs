@@ -2,10 +2,10 @@ using Eos.Kernel;
 
 namespace Eos.Workflows;
 
-/// <summary>How a node runs actions: `eos.workflow` in eos.reference.conf.</summary>
-/// <param name="Programs">The folder of those that actions name.</param>
-/// <param name="TapeProgram">Empty: there is no tape system.</param>
-/// <param name="MaxConcurrent">Synchronous actions that run at one node.</param>
+/// <summary>The settings for running actions: <c>eos.workflow</c> in eos.reference.conf.</summary>
+/// <param name="Programs">The folder of the programs that actions can run.</param>
+/// <param name="TapeProgram">Empty if there is no tape system.</param>
+/// <param name="MaxConcurrent">The max number of concurrent synchronous actions per node.</param>
 internal sealed record WorkflowSettings(
     string Programs,
     string TapeProgram,

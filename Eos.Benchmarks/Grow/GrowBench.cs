@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Fills one node with empty files, a thousand to a directory, and measures at each power of ten. The node has less
-/// memory than its state will take.
+/// Fills one node with empty files, 1000 per directory, and measures at each power of ten. The node has less memory
+/// than its state needs.
 /// </summary>
 public sealed class GrowBench : IBenchmark
 {
@@ -23,7 +23,7 @@ public sealed class GrowBench : IBenchmark
         ["catch-up"] = (node, _) => new GrowMaintenance(node).CatchUpAsync(),
     };
 
-    /// <param name="Folder">Null: a temporary one, which is deleted at the end.</param>
+    /// <param name="Folder">The data folder, or null for a temporary one that is deleted at the end.</param>
     private sealed record Options(int From, int To, string? Folder, string[] StepNames);
 
     public string Name => "grow";
@@ -93,7 +93,7 @@ public sealed class GrowBench : IBenchmark
             [var files, .. var rest] => Parse(rest, options with { To = ParseFiles(files) }),
         };
 
-    /// <summary>Rounds down to whole stages.</summary>
+    /// <summary>Parses a file count and rounds it down to whole stages.</summary>
     private static int ParseFiles(string text) =>
         int.TryParse(text, NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out var files)
         && files is >= GrowLayout.FilesPerStage and <= GrowLayout.MaxFiles

@@ -10,16 +10,16 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A directory at rest, with its stored pages and its index rows in the order of their keys.</summary>
+/// <summary>A directory in its stored form, with its pages and its index rows in key order.</summary>
 internal sealed record EncodedDirectory(DirectoryState State, ImmutableArray<PageRow> Pages, List<KvRow> IndexRows);
 
-/// <summary>Encodes directories of files that differ from a real one in name, id, operation and times.</summary>
-/// <param name="logIndex">The log entry that the index rows name as their origin.</param>
+/// <summary>Encodes directories of copies of a real file, with different names, ids and times.</summary>
+/// <param name="logIndex">The log entry recorded as the origin of the index rows.</param>
 internal sealed class GrowEncoder(FileRecord template, LogIndex logIndex)
 {
     private static readonly ShortIndexForm IndexForm = new();
 
-    /// <summary>All directories have the counts and totals of this one.</summary>
+    /// <summary>The template for the counts and totals of all directories.</summary>
     private readonly DirectoryState _full = Enumerable
         .Range(0, FilesPerDirectory)
         .Aggregate(DirectoryState.Unborn, (state, file) => state.WithEntry(new FileEntry(FileName(file), template)));
@@ -41,7 +41,7 @@ internal sealed class GrowEncoder(FileRecord template, LogIndex logIndex)
         );
     }
 
-    /// <summary>The times are irregular, because regular ones would compress better than real ones.</summary>
+    /// <summary>Uses irregular times, because regular ones would compress better than real ones.</summary>
     private FileEntry CreateEntry(int file)
     {
         var jitter = unchecked((uint)file * 2654435761) % 1000;

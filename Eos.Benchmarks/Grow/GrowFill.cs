@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Brings a node to a number of files. The node makes one directory for each stage, and is stopped while these are
+/// Fills a node up to a number of files. The node creates one directory per stage and is stopped while these are
 /// filled. A stage is done if its directory has entries, so an interrupted fill resumes.
 /// </summary>
 internal sealed class GrowFill(GrowNode node)
@@ -17,7 +17,7 @@ internal sealed class GrowFill(GrowNode node)
     private const string TemplatePath = "/eos/dev/template";
     private const int StagesPerReport = 100;
 
-    /// <returns>False: the node already has more files than that.</returns>
+    /// <returns>False if the node already has more than the requested number of files.</returns>
     public async Task<bool> RunAsync(int files)
     {
         var stages = files / FilesPerStage;
@@ -35,7 +35,7 @@ internal sealed class GrowFill(GrowNode node)
         var directories = await OpenStagesAsync(stages);
         await node.RestartAsync(() => WriteAsync(template, directories));
 
-        await OpenStagesAsync(stages); // A directory that is loaded reports its totals.
+        await OpenStagesAsync(stages); // Loading a directory makes it report its totals.
         await ServerProcess.UntilAsync(
             async () => (await ReadDirectoryAsync(Root)).Tree.Files == (ulong)files,
             "the totals of the new files"

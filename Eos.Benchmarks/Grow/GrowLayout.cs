@@ -11,7 +11,7 @@ internal static class GrowLayout
     public const int FilesPerStage = FilesPerDirectory * DirectoriesPerStage;
     public const int MaxFiles = 1_000_000_000;
 
-    /// <summary>Above the ids that a new node has taken before the generated ones are reserved.</summary>
+    /// <summary>The first generated id, above those that a new node uses before the range is reserved.</summary>
     private const ulong FirstId = 1 << 20;
 
     public static FileId FileIdOf(int file) => new(FirstId + (ulong)file);
@@ -22,7 +22,7 @@ internal static class GrowLayout
 
     public static string DirectoryName(int file) => $"{file / FilesPerDirectory % DirectoriesPerStage:d2}";
 
-    /// <summary>A name of 27 characters, of which eight are as good as random.</summary>
+    /// <summary>Returns a 27-character name, of which eight characters are pseudo-random.</summary>
     public static string FileName(int file) => $"run{file:d10}-{unchecked((uint)file * 2654435761):x8}.root";
 
     public static string PathOf(int file) =>

@@ -4,13 +4,13 @@ using AdminRecord = Eos.Gateway.GatewayProtocol.AdminRecord;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Measures work on the whole database, while a client creates files and notes its longest wait.</summary>
+/// <summary>Measures whole-database operations while a client creates files and records its max latency.</summary>
 internal sealed class GrowMaintenance(GrowNode node)
 {
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Shows what the client alone costs, and how long it waits on this machine anyway.</summary>
+    /// <summary>Measures the cost and latency of the client alone, as a baseline for this machine.</summary>
     public Task BaselineAsync() => MeasureAsync("client alone", GrowNode.SettleAsync);
 
     public async Task CheckAsync()

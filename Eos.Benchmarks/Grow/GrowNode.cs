@@ -4,12 +4,12 @@ using Eos.Kernel;
 
 namespace Eos.Benchmarks;
 
-/// <summary>The node that is measured, in a folder that may hold the data of an earlier run.</summary>
+/// <summary>The node under test, in a folder that may hold the data of an earlier run.</summary>
 internal sealed class GrowNode(string folder, HostNodes nodes, int redisPort) : IAsyncDisposable
 {
     public const int LogEntriesKept = 100;
 
-    /// <summary>Longer than directories take to rest, and their rows to reach the file.</summary>
+    /// <summary>The time to wait for directories to become idle and for their rows to reach the file.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(8);
 
     private static readonly string[] CommonSettings =
@@ -18,7 +18,7 @@ internal sealed class GrowNode(string folder, HostNodes nodes, int redisPort) : 
         "eos.http.fst-port=0",
         "eos.qdb.state.cache-size=32MiB",
         "eos.namespace.rest-after=2s",
-        // Scheduled work would be counted for whatever is being measured.
+        // Scheduled work would distort the measurements.
         "eos.qdb.state.scrub-delay=1d",
         "eos.backup.interval=0s",
         // The generated rows are not in the log, so a new member must get a snapshot.
@@ -66,10 +66,10 @@ internal sealed class GrowNode(string folder, HostNodes nodes, int redisPort) : 
         Client = nodes.Connect();
     }
 
-    /// <summary>Removes the database from the page cache, so that all sizes begin alike.</summary>
+    /// <summary>Evicts the database from the page cache, so that all sizes start cold.</summary>
     public void EvictState() => StableStorage.Forget(StateFile);
 
-    /// <summary>Starts an empty node that waits to be added to the group.</summary>
+    /// <summary>Starts an empty node that waits to be added to the metadata store.</summary>
     public ServerProcess StartMember(string data, int port)
     {
         Directory.CreateDirectory(data);

@@ -3,7 +3,7 @@ using static Eos.Benchmarks.GrowLayout;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Measures what should not depend on the number of files: startup, create and stat.</summary>
+/// <summary>Measures the operations that should not depend on the number of files: startup, create and stat.</summary>
 internal sealed class GrowRequests(GrowNode node, int files)
 {
     private const int Clients = 256;
@@ -20,7 +20,7 @@ internal sealed class GrowRequests(GrowNode node, int files)
 
         var count = Math.Min(MaxColdDirectories, files / FilesPerDirectory / 2);
         int[] firsts = [.. Enumerable.Range(0, count).Select(i => i * (files / count))];
-        await StatAsync(firsts, clients: 1); // This loads the parents of their neighbors.
+        await StatAsync(firsts, clients: 1); // This loads the parents of the directories that are measured next.
         node.EvictState();
         (await StatAsync(firsts.Select(first => first + FilesPerDirectory), clients: 1)).PrintMean("cold stat", count);
 

@@ -61,7 +61,7 @@ internal sealed class GrowStage
     private static KvDigest Sum(KvDigest a, KvDigest b) =>
         new(unchecked(a.High + b.High), unchecked(a.Low + b.Low), a.Rows + b.Rows);
 
-    /// <summary>An empty event gives the snapshot its sequence number, and is trimmed at once.</summary>
+    /// <summary>Stores a directory. An empty event, trimmed at once, gives the snapshot its sequence number.</summary>
     private void WriteDirectory(DirectoryState state, ImmutableArray<PageRow> pages, ImmutableArray<IndexOp> index)
     {
         var id = DirectorySharding.PersistenceIdOf(state.Self!.Id);

@@ -3,7 +3,7 @@ using Eos.Kv;
 
 namespace Eos.Benchmarks;
 
-/// <summary>The database of a stopped member, written without the log and without a cache of rows.</summary>
+/// <summary>Writes directly to the database of a stopped member, bypassing the log and the row cache.</summary>
 internal sealed class GrowStore : IKvStore, IDisposable
 {
     private readonly SqliteFile _db;
@@ -38,7 +38,7 @@ internal sealed class GrowStore : IKvStore, IDisposable
         return found;
     }
 
-    /// <summary>Inserts new rows, and returns the digest with them.</summary>
+    /// <summary>Inserts new rows and returns the digest updated with them.</summary>
     public KvDigest Load(IEnumerable<KvRow> rows, KvDigest digest)
     {
         var loader = new StateLoader(_db);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Three nodes each of Eos, MinIO and Garage, by signed S3; medians of five. The systems run one after another,
-/// because the background work of one would take the processor from the next.
+/// Compares three nodes each of Eos, MinIO and Garage over signed S3, as medians of five. The systems run one after
+/// another, so that the background work of one does not take CPU time from the next.
 /// </summary>
 public sealed class ClusterBench : IBenchmark
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Objects of 4 KiB by HTTP on servers that are started anew for each round; medians of five.</summary>
+/// <summary>Measures HTTP requests for 4 KiB objects on new servers in each of five rounds.</summary>
 public sealed class FreshBench : IBenchmark
 {
     private const string Profiling = "DOTNET_TieredPGO";
@@ -19,7 +19,7 @@ public sealed class FreshBench : IBenchmark
     {
         var time = TimeSpan.FromSeconds(args is [var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 2);
         if (Environment.GetEnvironmentVariable(Profiling) is null)
-            Environment.SetEnvironmentVariable(Profiling, "0"); // as `eos up` does
+            Environment.SetEnvironmentVariable(Profiling, "0"); // Matches `eos up`.
         var rates = new List<(string Line, string System, double Rate)>();
         for (var round = 0; round < Report.Rounds; round++)
         {

@@ -1,14 +1,14 @@
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Three nodes of Garage that sync data and metadata. They keep three replicas, because with two they accept no writes
-/// while a node is down.
+/// Runs three Garage nodes that fsync data and metadata. They keep three replicas, because with two Garage rejects
+/// writes while a node is down.
 /// </summary>
 internal static class GarageNodes
 {
     private const int Count = 3;
 
-    /// <summary>Null, with a line on standard error: it is not installed.</summary>
+    /// <summary>Starts the nodes, or prints a notice and returns null if Garage is not installed.</summary>
     public static async Task<SmallServer?> StartAsync(string folder)
     {
         if (!ServerProcess.Exists("garage"))
@@ -56,7 +56,7 @@ internal static class GarageNodes
     private static Task<string> RunAsync(string file, string command) =>
         ServerProcess.RunAsync("garage", ["-c", file, .. command.Split(' ')]);
 
-    /// <returns>The path of the configuration file.</returns>
+    /// <summary>Writes a node's configuration file and returns its path.</summary>
     private static string Configure(string folder, int s3Port, int rpcPort)
     {
         var file = Path.Combine(Directory.CreateDirectory(folder).FullName, "garage.toml");

@@ -2,19 +2,19 @@ using System.Diagnostics;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Three nodes of MinIO with two drives each, which store objects as 4+2 and heal them.</summary>
+/// <summary>Measures healing on three MinIO nodes with two drives each and 4+2 erasure coding.</summary>
 internal sealed class MinioHealing(string folder, MinioNodes nodes) : IAsyncDisposable
 {
     private const int Nodes = 3;
 
     private readonly S3Client _client = new(nodes.Port);
 
-    /// <summary>Null, with a line on standard error, where it is not installed.</summary>
+    /// <summary>Starts the nodes, or prints a notice and returns null if MinIO is not installed.</summary>
     public static MinioHealing? Start(string folder) =>
         MinioNodes.Start(folder, Nodes, 2 * Nodes) is { } started ? new(folder, started) : null;
 
-    /// <summary>Removes the objects from some drives, and has them healed. The first call stores them.</summary>
-    /// <returns>Seconds until all are back.</returns>
+    /// <summary>Deletes the objects from some drives and heals them. The first call uploads the objects.</summary>
+    /// <returns>The time until all shards are restored, in seconds.</returns>
     public async Task<double> MeasureAsync(int count, byte[] bytes, int lostDrives)
     {
         if (!Directory.Exists($"{DriveOf(0)}/heal"))
@@ -53,7 +53,7 @@ internal sealed class MinioHealing(string folder, MinioNodes nodes) : IAsyncDisp
     {
         await ServerProcess.UntilAsync(() => TryPutAsync("/heal"), "MinIO");
 
-        // An object that is stored while a drive is missing gets more parity.
+        // Wait for all drives: MinIO adds parity to objects that are stored while a drive is missing.
         await ServerProcess.UntilAsync(
             async () =>
                 await TryPutAsync("/heal/first")

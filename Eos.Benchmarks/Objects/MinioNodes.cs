@@ -1,12 +1,12 @@
 namespace Eos.Benchmarks;
 
-/// <summary>Nodes of MinIO on this machine that know the key of <see cref="S3Client"/>.</summary>
-/// <param name="Port">Of the first node.</param>
+/// <summary>Local MinIO nodes that accept the access key of <see cref="S3Client"/>.</summary>
+/// <param name="Port">The port of the first node.</param>
 internal sealed record MinioNodes(int Port, ServerProcess[] Processes) : IAsyncDisposable
 {
     public static string DriveOf(string folder, int drive) => Path.Combine(folder, $"drive{drive}");
 
-    /// <summary>A third of the drives hold parity. Null, with a line on standard error: it is not installed.</summary>
+    /// <summary>Starts nodes with one third parity. Prints a notice and returns null if MinIO is missing.</summary>
     public static MinioNodes? Start(string folder, int nodes, int drives)
     {
         if (!ServerProcess.Exists("minio"))
@@ -15,7 +15,7 @@ internal sealed record MinioNodes(int Port, ServerProcess[] Processes) : IAsyncD
             return null;
         }
 
-        // In a container, MinIO's nodes refuse each other's loopback addresses.
+        // In a container, MinIO nodes reject each other's loopback addresses.
         var address = nodes > 1 ? Environment.GetEnvironmentVariable("EOS_BENCH_ADDRESS") : null;
         var (host, bind) = address is null ? ("127.0.0.1", "127.0.0.1") : (address, "");
         var ports = ServerProcess.FreePorts(nodes);
@@ -24,7 +24,7 @@ internal sealed record MinioNodes(int Port, ServerProcess[] Processes) : IAsyncD
             "MINIO_UPDATE=off",
             "MINIO_CALLHOME_ENABLE=off",
             "MINIO_BROWSER=off",
-            $"MINIO_CI_CD={(nodes > 1 ? "on" : "")}", // The drives may be on the root disk.
+            $"MINIO_CI_CD={(nodes > 1 ? "on" : "")}", // Allows drives on the root disk.
             $"MINIO_STORAGE_CLASS_STANDARD=EC:{drives / 3}",
             $"MINIO_ROOT_USER={S3Client.KeyId}",
             $"MINIO_ROOT_PASSWORD={S3Client.Secret}",

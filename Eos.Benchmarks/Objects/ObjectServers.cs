@@ -1,6 +1,6 @@
 namespace Eos.Benchmarks;
 
-/// <summary>A server of S3 on this machine that knows the key of <see cref="S3Client"/>.</summary>
+/// <summary>A local S3 server that accepts the access key of <see cref="S3Client"/>.</summary>
 internal sealed record ObjectServer(string Name, int Port, IAsyncDisposable Processes) : IAsyncDisposable
 {
     public S3Client Client { get; } = new(Port);
@@ -18,7 +18,7 @@ internal sealed record ObjectServer(string Name, int Port, IAsyncDisposable Proc
         return await server.ReadyAsync();
     }
 
-    /// <summary>Null, with a word on standard error, where it is not installed.</summary>
+    /// <summary>Starts MinIO, or prints a notice and returns null if it is not installed.</summary>
     public static async Task<ObjectServer?> StartMinioAsync(string folder, int nodes = 1) =>
         MinioNodes.Start(folder, nodes, nodes) is { } minio
             ? await new ObjectServer("minio", minio.Port, minio).ReadyAsync()

@@ -3,13 +3,13 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>One node beside MinIO, which take turns in each round; medians of five.</summary>
+/// <summary>Compares S3 on one Eos node with MinIO. The servers alternate in each of five rounds.</summary>
 public sealed class S3Bench : IBenchmark
 {
     private const int Clients = 16,
         Folders = 3000;
 
-    /// <summary>How often a short request is repeated in a round.</summary>
+    /// <summary>The number of times that a short request is repeated in each round.</summary>
     private const int Repeats = 10;
 
     public string Name => "s3";
@@ -90,7 +90,7 @@ public sealed class S3Bench : IBenchmark
             await request(i)
         );
 
-    /// <summary>The first round only warms up.</summary>
+    /// <summary>Prints the median rate of each server. The first round is a warm-up and is not counted.</summary>
     private static async Task LineAsync(ObjectServer[] servers, string line, double amount, Func<S3Client, Task> run)
     {
         var rates = servers.Select(_ => new List<double>()).ToList();

@@ -6,10 +6,10 @@ using Eos.Kernel;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A client of S3 that spends little: it signs its requests, and not their bodies.</summary>
+/// <summary>A low-overhead S3 client that signs requests but not their bodies.</summary>
 internal sealed class S3Client(int port) : IDisposable
 {
-    /// <summary>Garage accepts credentials of this form only.</summary>
+    /// <summary>The access key. Garage accepts only credentials in this format.</summary>
     public const string KeyId = "GK0123456789abcdef01234567",
         Secret = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
@@ -19,8 +19,8 @@ internal sealed class S3Client(int port) : IDisposable
 
     public int Port => port;
 
-    /// <summary>The headers that sign a request.</summary>
-    /// <param name="more">Further headers, with names in lower case.</param>
+    /// <summary>Returns the Signature Version 4 headers for a request.</summary>
+    /// <param name="more">Additional headers to sign, with lowercase names.</param>
     public static (string Name, string Value)[] HeadersOf(
         int port,
         string method,
@@ -56,8 +56,8 @@ internal sealed class S3Client(int port) : IDisposable
         static byte[] Mac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
     }
 
-    /// <param name="query">Escaped, and in the order of its names.</param>
-    /// <exception cref="HttpRequestException">It is refused.</exception>
+    /// <param name="query">The query string, escaped and sorted by parameter name.</param>
+    /// <exception cref="HttpRequestException">The request failed.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         HttpMethod method,
         string path,
@@ -90,7 +90,7 @@ internal sealed class S3Client(int port) : IDisposable
             throw new InvalidOperationException($"{path} has {answer.Content.Headers.ContentLength} bytes");
     }
 
-    /// <summary>The copy gets new metadata, so it may be onto its source.</summary>
+    /// <summary>Copies an object and replaces its metadata, so the target may be the source itself.</summary>
     public async Task CopyAsync(string source, string path)
     {
         using var answer = await SendAsync(
@@ -108,7 +108,7 @@ internal sealed class S3Client(int port) : IDisposable
             throw new InvalidOperationException(text);
     }
 
-    /// <returns>The number of keys and common prefixes.</returns>
+    /// <summary>Lists a bucket and returns the number of keys and common prefixes.</summary>
     public async Task<int> ListAsync(string bucket, bool hasDelimiter = false)
     {
         var count = 0;

@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Objects of 4 KiB beside MinIO and SeaweedFS, which take turns in each round; medians of five.</summary>
+/// <summary>Compares Eos, MinIO and SeaweedFS on 4 KiB objects. They alternate in each of five rounds.</summary>
 public sealed class SmallBench : IBenchmark
 {
     private static readonly int[] Clients = [1, 16, 64];
 
-    /// <summary>The compiler of .NET has done most of its work by then.</summary>
+    /// <summary>The warm-up time, which lets the JIT compiler finish most of its work.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     public string Name => "small";
@@ -56,8 +56,8 @@ public sealed class SmallBench : IBenchmark
         );
     }
 
-    /// <summary>The ratio is that of the first to the best of the others.</summary>
-    /// <param name="prefix">Of the objects' names.</param>
+    /// <summary>Prints PUT and GET rates, and the ratio of the first system to the fastest other one.</summary>
+    /// <param name="prefix">The prefix of the object names.</param>
     private static void Compare(string title, (string Name, HttpTarget Target)[] systems, TimeSpan time, string prefix)
     {
         Console.WriteLine($"{title}: objects a second");

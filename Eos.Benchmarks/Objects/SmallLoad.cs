@@ -9,27 +9,27 @@ using System.Text;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A port that stores and serves objects by HTTP without a redirect.</summary>
-/// <param name="Folder">The path below which they lie.</param>
+/// <summary>An HTTP endpoint that stores and serves objects without redirects.</summary>
+/// <param name="Folder">The URL path that contains the objects.</param>
 internal sealed record HttpTarget(int Port, string Folder)
 {
-    /// <summary>What follows the path of a PUT.</summary>
+    /// <summary>The query string that is appended to the path of a PUT request.</summary>
     public string PutQuery { get; init; } = "";
 
-    /// <summary>Requests are signed as <see cref="S3Client"/> signs them.</summary>
+    /// <summary>Whether requests are signed in the same way as by <see cref="S3Client"/>.</summary>
     public bool IsSigned { get; init; }
 
-    /// <summary>The size of the objects in bytes: at most 1 MiB, or a multiple of that.</summary>
+    /// <summary>The object size, in bytes. It must be at most 1 MiB, or a multiple of 1 MiB.</summary>
     public int Size { get; init; } = 4096;
 }
 
-/// <param name="Rate">Requests per second.</param>
-/// <param name="P99">Milliseconds.</param>
+/// <param name="Rate">The number of requests per second.</param>
+/// <param name="P99">The 99th percentile latency, in milliseconds.</param>
 internal sealed record LoadFigures(int Count, double Rate, double P99);
 
 /// <summary>
-/// Clients that store and read objects, each by a thread and a connection of its own. They speak just enough
-/// HTTP, because they share the processor with the server. Every byte that is read is compared.
+/// Generates PUT and GET load with one thread and connection per client, and verifies every byte read. The clients
+/// implement only minimal HTTP, because they share the CPU with the server.
 /// </summary>
 internal static class SmallLoad
 {
@@ -38,16 +38,16 @@ internal static class SmallLoad
 
     private static readonly byte[] Noise = RandomNumberGenerator.GetBytes(MaxBlock);
 
-    /// <summary>Stores the objects <c>prefix</c> 0, 1, … for a while.</summary>
-    /// <exception cref="IOException">A request has failed.</exception>
-    /// <param name="keys">After so many, it begins at 0 again.</param>
+    /// <summary>Uploads objects named <c>prefix</c> plus 0, 1, 2 and so on for the given time.</summary>
+    /// <param name="keys">The number of distinct names, after which the numbering restarts at 0.</param>
+    /// <exception cref="IOException">A request failed.</exception>
     public static LoadFigures Put(HttpTarget to, string prefix, int clients, TimeSpan time, int keys = int.MaxValue)
     {
         var next = -1;
         return Run(to, clients, time, client => client.Put(prefix, Interlocked.Increment(ref next) % keys));
     }
 
-    /// <summary>Reads any of the first so many objects for a while.</summary>
+    /// <summary>Reads random objects among the first <c>stored</c> objects for the given time.</summary>
     public static LoadFigures Get(HttpTarget from, string prefix, int stored, int clients, TimeSpan time) =>
         Run(from, clients, time, client => client.Get(prefix, client.Random.Next(stored)));
 
@@ -88,7 +88,7 @@ internal static class SmallLoad
         private readonly HttpTarget _target;
         private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
 
-        /// <summary>An object repeats this block, each time with another stamp, against deduplication.</summary>
+        /// <summary>The block that objects repeat, with a new stamp each time to defeat deduplication.</summary>
         private readonly byte[] _block;
         private readonly byte[] _buffer;
 
@@ -153,7 +153,7 @@ internal static class SmallLoad
             return Encoding.ASCII.GetBytes($"{head}\r\n", _buffer);
         }
 
-        /// <returns>The length of the body, and how much of it is at the start of the buffer.</returns>
+        /// <returns>The body length, and the number of body bytes already at the start of the buffer.</returns>
         private (int Length, int Filled) ReceiveHead(string request)
         {
             const string lengthHeader = "\r\ncontent-length: ";

@@ -2,8 +2,8 @@ using System.Text;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A system of the object benchmarks. Its answer means that bytes and name are on the disk.</summary>
-/// <param name="Signed">Null: it is measured without S3.</param>
+/// <summary>A server under test. It acknowledges a write only when the data and the name are on disk.</summary>
+/// <param name="Signed">The S3 endpoint, or null if S3 is not measured.</param>
 internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Signed, IAsyncDisposable[] Processes)
     : IAsyncDisposable
 {
@@ -11,7 +11,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
 
     private const string Folder = "/eos/dev/small";
 
-    /// <summary>With several nodes files have two replicas, and all clients ask the first node.</summary>
+    /// <summary>Starts Eos. With several nodes, files have two replicas and all clients use the first node.</summary>
     public static async Task<SmallServer> StartEosAsync(string folder, int count, string? program = null)
     {
         var (dav, s3) = (ServerProcess.FreePorts(count), ServerProcess.FreePorts(count));
@@ -50,7 +50,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
         );
     }
 
-    /// <summary>Null where it is not installed. A policy lets requests without a signature in.</summary>
+    /// <summary>Starts MinIO with a policy that allows unsigned requests. Returns null if it is missing.</summary>
     public static async Task<SmallServer?> StartMinioAsync(string folder, int nodes = 1)
     {
         if (await ObjectServer.StartMinioAsync(folder, nodes) is not { } minio)
@@ -68,8 +68,8 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
     }
 
     /// <summary>
-    /// Null where it is not installed. Its filer syncs bytes when it is asked to, and never its own store of names: so
-    /// those go to a Redis that does.
+    /// Starts SeaweedFS, or returns null if it is not installed. Its filer syncs data on request but never its own
+    /// metadata store, so the metadata is kept in a Redis server that syncs.
     /// </summary>
     public static async Task<SmallServer?> StartSeaweedAsync(string folder)
     {
@@ -104,7 +104,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
 
     public static HttpTarget SignedAt(int port) => new(port, "/bench") { IsSigned = true };
 
-    /// <summary>SeaweedFS may refuse some of its first simultaneous uploads.</summary>
+    /// <summary>Prepares a server and waits until uploads succeed. SeaweedFS may reject the first ones.</summary>
     public static async Task<SmallServer> ReadyAsync(SmallServer server, Func<Task> prepare)
     {
         try

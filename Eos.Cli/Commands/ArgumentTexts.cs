@@ -3,16 +3,14 @@ using System.CommandLine;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// Explains arguments that many commands have in common. A command explains its own where it declares them.
+/// Help texts for arguments that many commands share. Other arguments are described where they are declared.
 /// </summary>
 internal static class ArgumentTexts
 {
-    /// <summary>Who gives an option with this description is warned.</summary>
+    /// <summary>The description of an ignored option. Using such an option prints a warning.</summary>
     public const string NoEffect = "Accepted for compatibility with CERN EOS; has no effect.";
 
-    /// <summary>
-    /// By the name of the argument, or by that of its command and its own where it means something else.
-    /// </summary>
+    /// <summary>The help texts, keyed by argument name, or by command and argument name for special cases.</summary>
     private static readonly Dictionary<string, string> Texts = new(StringComparer.Ordinal)
     {
         ["N"] = "The number of subdirectories or repetitions.",
@@ -73,8 +71,8 @@ internal static class ArgumentTexts
         ["space node-set key"] = "The setting to change.",
     };
 
-    /// <summary>Gives a text to each argument below a command that has none.</summary>
-    /// <param name="name">What is typed to get to the command.</param>
+    /// <summary>Fills in the missing argument descriptions of a command and its subcommands.</summary>
+    /// <param name="name">The full name of the command, such as <c>fs clone</c>.</param>
     public static void Complete(Command command, string name = "")
     {
         foreach (var argument in command.Arguments.Where(a => string.IsNullOrEmpty(a.Description)))

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>All commands, in the order in which help lists them.</summary>
+/// <summary>The top-level commands, in the order in which the help lists them.</summary>
 internal static class Nouns
 {
     private sealed record Noun(string Name, Func<Session, Command> Build);
@@ -83,7 +83,7 @@ internal static class Nouns
 
     public static IEnumerable<Command> All(Session session) => Table.Select(noun => noun.Build(session));
 
-    /// <summary>Null: none has that name.</summary>
+    /// <summary>Builds the command with the given name, or returns null if there is none.</summary>
     public static Command? Named(string? name, Session session) =>
         Array.Find(Table, noun => noun.Name == name)?.Build(session);
 }

@@ -16,7 +16,9 @@ internal sealed class Printing
         return printing;
     }
 
-    /// <summary>The form asked for behind the command, else the one before it. JSON wins, as in EOS.</summary>
+    /// <summary>
+    /// Returns the output format. The command's option overrides the global one, but JSON always wins, as in CERN EOS.
+    /// </summary>
     public Form Form(ParseResult parsed, Session session)
     {
         var form =
@@ -27,7 +29,9 @@ internal sealed class Printing
         return form;
     }
 
-    /// <summary>Rows as lines or in JSON's frame; false when people are to read them and the caller draws.</summary>
+    /// <summary>
+    /// Prints rows as key=value lines or JSON. Returns false, without printing, for human-readable output.
+    /// </summary>
     public static bool Rows(Session session, Form form, IEnumerable<Pairs> rows)
     {
         if (form == Cli.Form.Human)

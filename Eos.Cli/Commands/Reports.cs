@@ -9,7 +9,7 @@ namespace Eos.Cli.Commands;
 /// <summary>Sends administrative commands and prints their reports.</summary>
 internal static class Reports
 {
-    /// <summary>The records of a command whose one line is the option `after` for its next page.</summary>
+    /// <summary>Returns the records of a paged command. Each page's only line is the next <c>after</c> value.</summary>
     public static async IAsyncEnumerable<AdminRecord> PagesAsync(
         Session session,
         string noun,
@@ -27,9 +27,11 @@ internal static class Reports
         }
     }
 
-    /// <summary>Makes `verb` a sub-command that sends `noun verb words… --options` and prints what comes.</summary>
-    /// <param name="arguments">Arguments in order; each gives as many words as it was given.</param>
-    /// <param name="flags">Options without a value; sent by their names without dashes.</param>
+    /// <summary>
+    /// Builds a subcommand that sends <c>noun verb</c> with its arguments and options, and prints the report.
+    /// </summary>
+    /// <param name="arguments">The positional arguments, in order. All of their values are sent.</param>
+    /// <param name="flags">The options, which are sent by name without the leading dashes.</param>
     public static Command Verb(
         Session session,
         string noun,
@@ -44,8 +46,8 @@ internal static class Reports
         return command;
     }
 
-    /// <summary>The same for a command that is there: what it does without a sub-command.</summary>
-    /// <param name="isProvisional">A report of which this is true is requested again, for up to three seconds.</param>
+    /// <summary>Makes an existing command send <c>noun verb</c> and print the report.</summary>
+    /// <param name="isProvisional">Returns true if a report should be requested again, for up to three seconds.</param>
     public static void Fill(
         Session session,
         Command command,
@@ -60,7 +62,7 @@ internal static class Reports
             command.Arguments.Add(arg);
         foreach (var flag in flags)
             command.Options.Add(flag);
-        // a command's own -m is no form of output
+        // If the command defines its own -m option, do not add the output format options.
         var printing = flags.Any(f => f.Name == "-m") ? new Printing() : Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
@@ -80,7 +82,7 @@ internal static class Reports
         );
     }
 
-    /// <summary>The options that were given, by their names without dashes.</summary>
+    /// <summary>Returns the options that were specified, keyed by name without the leading dashes.</summary>
     public static IEnumerable<KeyValuePair<string, string>> OptionsOf(ParseResult parsed, Option[] flags) =>
         flags
             .Where(f => parsed.GetResult(f) is { Implicit: false })
@@ -91,7 +93,7 @@ internal static class Reports
                 )
             );
 
-    /// <summary>Tells on standard error what was not done; how many that are.</summary>
+    /// <summary>Prints the error lines of a report to standard error and returns their number.</summary>
     public static int Complain(Session session, Report report)
     {
         var failures = report.Lines.Where(IsFailure).ToList();
@@ -99,18 +101,21 @@ internal static class Reports
         return failures.Count;
     }
 
-    /// <summary>Writes the lines of a report, so that no user's text in them can begin another line.</summary>
+    /// <summary>Writes the lines of a report, escaped so that user-supplied text cannot start a new line.</summary>
     public static void WriteLines(TextWriter output, IEnumerable<string> lines)
     {
         foreach (var line in lines)
             output.WriteLine(string.Join('\t', line.Split('\t').Select(PlainText.OneLine)));
     }
 
-    /// <summary>Whether a line is about something that was not done.</summary>
+    /// <summary>Checks whether a report line is an error message.</summary>
     public static bool IsFailure(string line) => line.StartsWith("error: ", StringComparison.Ordinal);
 
-    /// <summary>Records by -m and -j; for people the lines, or tables of like records where there are none.</summary>
-    /// <param name="isRow">EOS prints the records as rows of a table (<see cref="Pairs.IsRow"/>).</param>
+    /// <summary>
+    /// Prints a report's records for <c>-m</c> and <c>-j</c>. Otherwise prints its lines or, if it has none, tables of
+    /// its records.
+    /// </summary>
+    /// <param name="isRow">Whether CERN EOS prints the records as table rows (see <see cref="Pairs.IsRow"/>).</param>
     public static void Print(Session session, Form form, Report report, bool isRow = false)
     {
         if (form != Form.Human && (report.Records.Length > 0 || form == Form.Json))
@@ -134,7 +139,7 @@ internal static class Reports
             );
     }
 
-    /// <summary>Empty: the record has no such key.</summary>
+    /// <summary>Returns the value for a key, or an empty string if the record does not have the key.</summary>
     public static string ValueOf(this AdminRecord record, string key) =>
         record.Pairs.FirstOrDefault(pair => pair.Key == key).Value ?? "";
 
@@ -142,7 +147,7 @@ internal static class Reports
         record.Pairs.Aggregate(new Pairs { IsRow = isRow }, (pairs, p) => p switch
             {
                 { IsNumber: true } => pairs.AddNumber(p.Key, p.Value),
-                { Value: "\"\"" } => pairs.AddQuoted(p.Key, ""), // how nodes tell of an empty value that EOS quotes
+                { Value: "\"\"" } => pairs.AddQuoted(p.Key, ""), // Marks an empty value that CERN EOS quotes.
                 _ => pairs.Add(p.Key, p.Value),
             });
 }

@@ -2,29 +2,29 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>One file to copy. <paramref name="Size"/> null: not known before it is read.</summary>
-/// <param name="Expected">The checksum of a remote source, to compare what was read with.</param>
+/// <summary>A file to copy. <paramref name="Size"/> is null if it is unknown until the file is read.</summary>
+/// <param name="Expected">The checksum of a remote source, used to verify the data that is read.</param>
 internal sealed record FileCopy(Place From, Place To, long? Size, Checksum? Expected, Instant? Modified)
 {
-    /// <summary>The mode of a source in Eos; null: it is not known.</summary>
+    /// <summary>The mode of a source file in Eos, or null if it is unknown.</summary>
     public uint? Mode { get; init; }
 }
 
-/// <summary>The copy of a directory that others cannot read.</summary>
-/// <param name="Gid">The group of the source; null: the source is local.</param>
+/// <summary>A target directory whose source is not readable by other users.</summary>
+/// <param name="Gid">The group of the source, or null if the source is local.</param>
 internal sealed record PrivateDirectory(Place To, uint Mode, uint? Gid);
 
-/// <summary>All that a `cp` has to do: first the directories, parents before children, then the files.</summary>
-/// <param name="Skipped">What can't be copied, and why.</param>
+/// <summary>The work of a <c>cp</c> command: the directories to create, parents first, and the files to copy.</summary>
+/// <param name="Skipped">An error for each source entry that cannot be copied.</param>
 internal sealed record CopyPlan(
     IReadOnlyList<Place> Directories,
     IReadOnlyList<FileCopy> Files,
     IReadOnlyList<EosException> Skipped
 )
 {
-    /// <summary>Those of the directories that need a mode of their own.</summary>
+    /// <summary>The directories that must be created with a restricted mode.</summary>
     public IReadOnlyList<PrivateDirectory> Private { get; init; } = [];
 
-    /// <summary>Bytes in all; null when one size is not known.</summary>
+    /// <summary>The total size of the files in bytes, or null if any size is unknown.</summary>
     public long? Bytes => Files.Any(f => f.Size is null) ? null : Files.Sum(f => f.Size!.Value);
 }

@@ -5,9 +5,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>Turns sources and a target into a plan, by looking at both ends. Changes nothing.</summary>
-/// <param name="depth">So many levels below a source; null: all.</param>
-/// <param name="heard">Told how far the look at a tree of the namespace is.</param>
+/// <summary>Builds a copy plan by inspecting the sources and the target, without changing anything.</summary>
+/// <param name="depth">The max number of levels to copy below a source, or null for no limit.</param>
+/// <param name="heard">Receives the progress of the scan of a remote tree.</param>
 internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth = null, Action<TreePart>? heard = null)
 {
     private readonly List<Place> _directories = [];
@@ -16,8 +16,8 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     private readonly List<EosException> _skipped = [];
 
     /// <summary>
-    /// A source goes into the target if that is a directory, else it becomes the target. A source directory with a
-    /// slash at its end stands for what is in it (as rsync has it).
+    /// Plans to copy each source into the target if the target is a directory, and onto the target otherwise. As in
+    /// rsync, a source directory with a trailing slash means the contents of the directory.
     /// </summary>
     public async Task<CopyPlan> PlanAsync(IReadOnlyList<Place> sources, Place target, CancellationToken cancel)
     {
@@ -44,7 +44,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
             }
             catch (EosException problem) when (sources.Count > 1 && problem.Why != Errno.NoNetwork)
             {
-                _skipped.Add(problem); // the others go on
+                _skipped.Add(problem); // Continue with the other sources.
             }
         }
         return new(_directories, _files, _skipped) { Private = _private };
@@ -83,9 +83,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
             Try(entry, () => Visit(folder, entry, to.Below(entry.Name), level + 1));
     }
 
-    /// <summary>
-    /// An entry of a tree. Pipes and devices are not read there, as nobody asked for what comes out of them.
-    /// </summary>
+    /// <summary>Plans one entry of a local tree. Pipes and devices are read only if named explicitly.</summary>
     private void Visit(DirectoryInfo folder, FileSystemInfo entry, Place to, uint level)
     {
         if (LocalKinds.WhyNameless(folder, entry) is { } nameless)
@@ -101,7 +99,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
             Walk(new DirectoryInfo(entry.FullName), to, level);
     }
 
-    /// <summary>What can't be looked at is skipped.</summary>
+    /// <summary>Runs an action on an entry, and records the entry as skipped if the action fails.</summary>
     private void Try(FileSystemInfo entry, Action look)
     {
         try
@@ -118,7 +116,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         }
     }
 
-    /// <summary>Only a file has a length worth believing.</summary>
+    /// <summary>Adds a local file to the plan. The size is recorded only for regular files.</summary>
     private void Add(FileInfo file, LocalKind kind, Place to)
     {
         var real = file.LinkTarget is null ? file : (FileInfo)file.ResolveLinkTarget(returnFinalTarget: true)!;
@@ -155,7 +153,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         await WalkAsync(source.Below(""), Root(source, target, intoDirectory), cancel);
     }
 
-    /// <summary>One walk of the gateway, however deep the tree is.</summary>
+    /// <summary>Plans a remote tree with a single find query, regardless of the depth of the tree.</summary>
     private async Task WalkAsync(Place from, Place to, CancellationToken cancel)
     {
         var query = new FindQuery { Detail = FindDetail.Records, MaxDepth = depth };
@@ -190,9 +188,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         );
     }
 
-    /// <summary>
-    /// Of a link what it points to is copied; how much that is, and its checksum, is known when it is read.
-    /// </summary>
+    /// <summary>Adds a remote file. Symbolic links are followed, so their size and checksum are unknown.</summary>
     private void Add(Place from, bool isLink, long size, Checksum checksum, Instant modified, uint mode, Place to) =>
         _files.Add(
             new(from, to, isLink ? null : size, isLink ? Checksum.None : checksum, modified)

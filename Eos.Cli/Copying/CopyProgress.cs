@@ -3,12 +3,12 @@ using Spectre.Console;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>The bar of a copy on a terminal: files, share, rate and what is left.</summary>
+/// <summary>The progress bar of a copy, which shows files, percentage, rate and remaining time.</summary>
 internal static class CopyProgress
 {
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Runs <paramref name="work"/> and draws the tally beside it until it ends, well or not.</summary>
+    /// <summary>Shows the progress until <paramref name="work"/> completes or fails.</summary>
     public static Task ShowAsync(Task work, CopyTally tally, long? bytes) =>
         AnsiConsole
             .Progress()

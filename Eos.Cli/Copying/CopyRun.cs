@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>What a run has done so far; counted by many copies at once.</summary>
+/// <summary>The progress counters of a copy command, shared by concurrent file copies.</summary>
 internal sealed class CopyTally(int files)
 {
     private int _copied;
@@ -15,7 +15,7 @@ internal sealed class CopyTally(int files)
     public int Copied => _copied;
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>The first failure's errno; 0 while there is none.</summary>
+    /// <summary>The errno of the first failure, or 0 if nothing has failed.</summary>
     public int Errno => _errno;
 
     public void Moved(long bytes) => Interlocked.Add(ref _bytes, bytes);
@@ -26,15 +26,15 @@ internal sealed class CopyTally(int files)
 }
 
 /// <summary>
-/// Carries out a plan: directories first, then files, several at a time. One file's failure does not stop the others:
-/// all that was not copied is told at the end.
+/// Executes a copy plan: creates the directories, then copies the files in parallel. A failed file does not stop the
+/// others, and all failures are reported at the end.
 /// </summary>
 internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
 {
     private readonly Lock _printing = new();
     private readonly ConcurrentQueue<EosException> _failures = new();
 
-    /// <summary>Each file is told of on standard error.</summary>
+    /// <summary>Whether the start and end of each file copy are logged to standard error.</summary>
     public bool Traces { get; init; }
 
     public async Task RunAsync(CopyPlan plan, CopyTally tally, bool printsChecksums, CancellationToken cancel)
@@ -127,7 +127,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
             session.Out.WriteLine(line);
     }
 
-    /// <summary>Turns a file's running total into what it adds to the tally.</summary>
+    /// <summary>Converts the cumulative byte count of one file into increments of the shared counters.</summary>
     private sealed class Delta(CopyTally tally) : IProgress<long>
     {
         private long _last;

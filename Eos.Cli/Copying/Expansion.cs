@@ -6,19 +6,19 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// What a word with * ? [ ] stands for: the entry of that very name if there is one, else all that fit the last part of
-/// the path. The client expands it, as in EOS; a pattern further up is an error.
+/// Expands the wildcards * ? [ ] in remote paths on the client, as CERN's EOS does. An entry with the literal name
+/// takes precedence. Wildcards are allowed only in the last path component.
 /// </summary>
 internal static class Expansion
 {
-    /// <summary>Whether the path is to be expanded: nothing has it as its name.</summary>
+    /// <summary>Checks whether a path contains wildcards and is not the literal name of an existing entry.</summary>
     public static async Task<bool> IsPatternAsync(EosClient client, string path, CancellationToken cancel)
     {
         if (!Glob.IsPattern(path))
             return false;
         try
         {
-            await client.InfoAsync(path, cancel); // also finds a symbolic link that leads nowhere
+            await client.InfoAsync(path, cancel); // This also finds a dangling symbolic link.
             return false;
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry)
@@ -27,7 +27,7 @@ internal static class Expansion
         }
     }
 
-    /// <summary>The entries that fit a pattern, in name order.</summary>
+    /// <summary>Returns the entries that match a pattern, in name order.</summary>
     public static async IAsyncEnumerable<Entry> EntriesAsync(
         EosClient client,
         string path,
@@ -44,7 +44,7 @@ internal static class Expansion
                 yield return entry;
     }
 
-    /// <summary>The path itself if it is no pattern, else the paths that fit it.</summary>
+    /// <summary>Returns the paths that match a pattern, or the path itself if it is not a pattern.</summary>
     public static async Task<IReadOnlyList<string>> PathsAsync(
         EosClient client,
         string path,

@@ -4,10 +4,10 @@ using Entry = Eos.Gateway.GatewayProtocol.Entry;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>Copies behind what is there already.</summary>
+/// <summary>The part of the copier that appends to existing files.</summary>
 internal sealed partial class FileCopier
 {
-    /// <summary>A local file becomes longer where it is; one that breaks off is as long as before.</summary>
+    /// <summary>Appends to a local file in place, and restores the original length on failure.</summary>
     private async Task<Copied> AppendLocallyAsync(
         FileCopy copy,
         string path,
@@ -39,8 +39,8 @@ internal sealed partial class FileCopier
     }
 
     /// <summary>
-    /// A file of the namespace is stored again, first what it had and then what comes: it is the old one or the whole
-    /// new one at any time.
+    /// Appends to a remote file by uploading the old contents followed by the new data. Readers see either the old file
+    /// or the complete new file.
     /// </summary>
     private async Task<Copied> AppendAsync(
         Entry there,
@@ -88,8 +88,7 @@ internal sealed partial class FileCopier
     }
 
     /// <summary>
-    /// Stores what <paramref name="feed"/> writes: the bytes pass through this process, some hundred kilobytes at a
-    /// time.
+    /// Uploads the data that <paramref name="feed"/> writes, streaming it through a bounded buffer in this process.
     /// </summary>
     private async Task<Copied> PipedAsync(
         FileCopy copy,

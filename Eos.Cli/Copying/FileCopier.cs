@@ -6,24 +6,25 @@ using Entry = Eos.Gateway.GatewayProtocol.Entry;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>How files are copied.</summary>
+/// <summary>The options for copying files.</summary>
 internal sealed record CopyRules(bool Overwrite, bool PreserveTimes)
 {
-    /// <summary>Parts of a file that are fetched at once.</summary>
+    /// <summary>The max number of parts of a file that are downloaded in parallel.</summary>
     public int Streams { get; init; } = 1;
 
-    /// <summary>What comes goes behind what is there.</summary>
+    /// <summary>Whether data is appended to an existing target.</summary>
     public bool Appends { get; init; }
 
-    /// <summary>How fast at most; null: as fast as it goes.</summary>
+    /// <summary>The rate limiter, or null if the transfer rate is unlimited.</summary>
     public Pacer? Pacer { get; init; }
 }
 
-/// <summary>What became of one file.</summary>
+/// <summary>The size and checksum of a copied file.</summary>
 internal sealed record Copied(long Size, Checksum Checksum);
 
 /// <summary>
-/// Copies single files and compares checksums. A target is complete or not there: local ones get their name at the end.
+/// Copies single files and verifies their checksums. A target appears only when it is complete; local files are written
+/// under a temporary name and then renamed.
 /// </summary>
 internal sealed partial class FileCopier(EosClient client, Terminal terminal, CopyRules rules)
 {
@@ -32,10 +33,10 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
 
     private int _parts;
 
-    /// <summary>Local folders that got new names.</summary>
+    /// <summary>The local directories that have new entries and must be flushed.</summary>
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
 
-    /// <summary>Makes a local folder, if it is not there.</summary>
+    /// <summary>Creates a local directory and its parents if they do not exist.</summary>
     public void MakeFolder(string path)
     {
         for (
@@ -47,7 +48,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         Directory.CreateDirectory(path);
     }
 
-    /// <summary>Local names are on stable storage when it returns, as bytes were before they got theirs.</summary>
+    /// <summary>Makes the new local directory entries durable. File data was flushed before each rename.</summary>
     public void FlushFolders()
     {
         foreach (var folder in _folders.Keys)
@@ -117,14 +118,14 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         return await PutAsync(source, copy with { Size = source.Known, Modified = modified }, progress, cancel);
     }
 
-    /// <summary>Tells the instance about the source, so that it keeps a private file private.</summary>
+    /// <summary>Adds an option that describes the source, so that the instance keeps private files private.</summary>
     private static FileCopy With(FileCopy copy, string option, string value) =>
         copy with
         {
             To = copy.To with { Query = copy.To.Query.SetItem(option, value) },
         };
 
-    /// <summary>Missing directories above the target are made, as by `root://`.</summary>
+    /// <summary>Runs an upload and creates missing parent directories, as the <c>root://</c> protocol does.</summary>
     private async Task<T> WithParentsAsync<T>(
         string path,
         Func<Task<T>> put,
@@ -196,7 +197,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         var part = Path.Combine(
             Path.GetDirectoryName(path)!,
             $".{Environment.ProcessId}-{Interlocked.Increment(ref _parts)}.part"
-        ); // the name itself may be as long as names can be
+        ); // The target name is not reused because it may already have the max length.
         try
         {
             Copied copied;
@@ -260,9 +261,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         return new(summing.Count, read);
     }
 
-    /// <summary>
-    /// Other bytes than were listed are an error, and a clear one if the file was replaced meanwhile.
-    /// </summary>
+    /// <summary>Throws for a checksum mismatch: EAGAIN if the file was replaced meanwhile, otherwise EIO.</summary>
     private async Task ExplainAsync(FileCopy copy, Checksum read, CancellationToken cancel)
     {
         Entry now = await client.StatAsync(copy.From.Path, cancel);
@@ -276,7 +275,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
 
     private Stream Paced(Stream stream) => rules.Pacer is { } pacer ? new PacedStream(stream, pacer) : stream;
 
-    /// <summary>Null: nothing is there.</summary>
+    /// <summary>Returns the remote entry at a path, or null if it does not exist.</summary>
     private async Task<Entry?> ThereAsync(string path, CancellationToken cancel)
     {
         try

@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// What a local path leads to, symbolic links followed. The numbers are those of the type in `st_mode`.
+/// The type of a local file, after following symbolic links. The values are the file type bits of <c>st_mode</c>.
 /// </summary>
 internal enum LocalKind
 {
@@ -19,20 +19,18 @@ internal enum LocalKind
 }
 
 /// <summary>
-/// Asks the C library for the kind of a path: .NET does not tell a pipe from a file, and to open one waits for whoever
-/// writes into it.
+/// Determines the type of a local file through libc. .NET cannot distinguish a pipe from a regular file, and opening a
+/// pipe blocks until it has a writer.
 /// </summary>
 internal static partial class LocalKinds
 {
-    /// <summary>
-    /// `AT_FDCWD`, `STATX_TYPE`, and in `struct statx`, which is the same on all machines, where the mode is.
-    /// </summary>
+    /// <summary><c>AT_FDCWD</c>, <c>STATX_TYPE</c> and the architecture-independent <c>statx</c> layout.</summary>
     private const int Here = -100;
     private const uint TypeOnly = 1;
     private const int Size = 256,
         ModeOffset = 28;
 
-    /// <summary>ENOENT: it is not there, or leads nowhere. ELOOP: a symbolic link that leads to itself.</summary>
+    /// <summary>Returns the file type. Throws ENOENT for a missing file or dangling link, ELOOP for a loop.</summary>
     public static LocalKind Detect(string path)
     {
         if (!OperatingSystem.IsLinux())
@@ -44,18 +42,18 @@ internal static partial class LocalKinds
         throw new EosException(why, $"{path}: {why.Text()}");
     }
 
-    /// <summary>Why an entry of a folder can't be opened by the path that the runtime gives it; null: it can.</summary>
+    /// <summary>Returns an error if an entry cannot be opened by the path that .NET reports, or else null.</summary>
     public static EosException? WhyNameless(DirectoryInfo folder, FileSystemInfo entry)
     {
         if (entry.FullName.Length == 0)
             return new EosException(Errno.NameTooLong, $"{folder.FullName}: the paths of what is in it are too long");
 
-        // U+FFFD stands for bytes that are no text
+        // The runtime replaces invalid UTF-8 with U+FFFD.
         var isGuess = entry.Name.Contains('\uFFFD') && !Path.Exists(entry.FullName) && entry.LinkTarget is null;
         return isGuess ? new EosException(Errno.Invalid, $"{entry.FullName}: the name is not valid UTF-8") : null;
     }
 
-    /// <summary>For people.</summary>
+    /// <summary>Describes a file type for use in messages.</summary>
     public static string Text(this LocalKind kind) =>
         kind switch
         {

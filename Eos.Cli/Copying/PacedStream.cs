@@ -2,9 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>
-/// Passes bytes through, one way only, no faster than its pace. It can be set back if what is below can.
-/// </summary>
+/// <summary>A one-way stream wrapper that limits the transfer rate. It is seekable if the inner stream is.</summary>
 internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream
 {
     public override bool CanRead => inner.CanRead;

@@ -4,19 +4,19 @@ using Eos.Kernel;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// Fetches one file in several parts at once into a file that is as long as they are together. Whether they belong
-/// together, the checksum of the whole must say.
+/// Downloads byte ranges of a file in parallel into one local file. The caller must verify the checksum of the whole
+/// file to ensure that all ranges came from the same contents.
 /// </summary>
 internal static class ParallelDownload
 {
-    /// <summary>A part is at least this long: shorter ones gain nothing.</summary>
+    /// <summary>The min size of a part, in bytes. Smaller parts do not speed up the download.</summary>
     private const long Least = 4 << 20;
 
     private const int BufferSize = 1 << 20;
 
     /// <summary>
-    /// In how many parts: as many as are wanted and as are long enough, and one where nobody could tell whether they
-    /// fit.
+    /// Returns the number of parts, limited by <c>wanted</c> and the min part size. Returns 1 if the size is unknown or
+    /// there is no checksum to verify the result.
     /// </summary>
     public static int Parts(FileCopy copy, int wanted) =>
         copy.Size is { } size
@@ -26,7 +26,7 @@ internal static class ParallelDownload
             ? (int)Math.Clamp(size / Least, 1, wanted)
             : 1;
 
-    /// <param name="path">The local file, which is there and empty.</param>
+    /// <param name="path">The local target file, which must exist and be empty.</param>
     public static async Task<Copied> RunAsync(
         EosClient client,
         FileCopy copy,
@@ -90,7 +90,7 @@ internal static class ParallelDownload
         return sum.FinishValue();
     }
 
-    /// <summary>One total out of those of all parts.</summary>
+    /// <summary>Combines the progress of all parts into one total.</summary>
     private sealed class Tally(IProgress<long> progress, int parts)
     {
         private readonly long[] _done = new long[parts];

@@ -4,15 +4,16 @@ using Eos.Gateway;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>One end of a copy as it was typed: a path of the namespace, a local path, or a standard stream.</summary>
-/// <param name="InTheLarge">It was written with a slash at its end: a directory, or for a source its contents.</param>
+/// <summary>The source or target of a copy: a namespace path, a local path or a standard stream.</summary>
+/// <param name="InTheLarge">Whether a trailing slash marks a directory or, for a source, its contents.</param>
 internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarge)
 {
-    /// <summary>The query behind the path: `/eos/dev/x?eos.space=spare`.</summary>
+    /// <summary>The query parameters that follow the path, as in <c>/eos/dev/x?eos.space=spare</c>.</summary>
     public ImmutableSortedDictionary<string, string> Query { get; init; } = GatewayProtocol.NoOptions;
 
     /// <summary>
-    /// `-` is a stream, `/eos/…` and `root://host//eos/…` are the namespace, everything else, and `file:…`, is local.
+    /// Parses an argument: <c>-</c> is a standard stream, <c>/eos/…</c> and <c>root://host//eos/…</c> are remote, and
+    /// anything else, including <c>file:…</c>, is local.
     /// </summary>
     public static Place Parse(string typed)
     {
@@ -30,7 +31,7 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
             : new(PlaceKind.Local, Local(typed), slash);
     }
 
-    /// <summary>`eos.prefix` is put before the path, and `eos.lfn` replaces it.</summary>
+    /// <summary>Parses a remote path. <c>eos.prefix</c> is prepended; <c>eos.lfn</c> replaces the path.</summary>
     private static Place Remote(string typed)
     {
         var mark = QueryAt(typed);
@@ -55,8 +56,8 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
     }
 
     /// <summary>
-    /// The question mark behind which only `key=value` follow, whosever keys they are; -1: none. Others belong to
-    /// names.
+    /// Returns the index of the <c>?</c> that is followed only by <c>key=value</c> pairs, or -1. Any other <c>?</c> is
+    /// part of a name.
     /// </summary>
     private static int QueryAt(string typed)
     {
@@ -69,7 +70,7 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
     [GeneratedRegex(@"^((eos\.|[A-Za-z][\w.-]*=)[^&]*(&|$))+$")]
     private static partial Regex QueryPattern();
 
-    /// <summary>The place of something below this one, by a relative path with slashes.</summary>
+    /// <summary>Returns the location of a descendant, given its slash-separated relative path.</summary>
     public Place Below(string relative) =>
         relative.Length == 0
             ? this with
@@ -91,7 +92,6 @@ internal sealed partial record Place(PlaceKind Kind, string Path, bool InTheLarg
         typed.Length > 1 ? System.IO.Path.TrimEndingDirectorySeparator(typed) : typed;
 }
 
-/// <summary>Where a place is.</summary>
 internal enum PlaceKind
 {
     Remote = 1,

@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// What the sources of a copy stand for: themselves, or where nothing has that name what fits them as a pattern.
+/// Expands wildcards in the sources of a copy. A source that exists under its literal name is not expanded.
 /// </summary>
 internal static class Sources
 {

@@ -3,9 +3,8 @@ using Eos.Kernel;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// A local file as long as it was when it was opened: what is written behind its end meanwhile is not read, and one
-/// that has become shorter is an error. Its length is promised before its
-/// bytes are sent.
+/// Reads a local file up to the length that it had when opened, because an upload declares its length in advance. Data
+/// appended later is ignored, and reading fails if the file shrinks.
 /// </summary>
 internal sealed class SteadyStream : Stream
 {
@@ -15,20 +14,20 @@ internal sealed class SteadyStream : Stream
 
     public SteadyStream(FileStream file)
     {
-        // pipes and devices have no length, and files of /proc say 0
+        // Pipes and devices have no length, and files in /proc report a length of 0.
         var hasLength =
             file.CanSeek && (file.Length > 0 || RandomAccess.Read(file.SafeFileHandle, stackalloc byte[1], 0) == 0);
         _file = file;
         _length = hasLength ? file.Length : null;
     }
 
-    /// <summary>Null: not known before the end.</summary>
+    /// <summary>The length in bytes, or null if it is unknown until the end of the file is reached.</summary>
     public long? Known => _length;
 
-    /// <summary>Is called before the last bytes are returned, and may throw.</summary>
+    /// <summary>A callback that runs before the last bytes are returned. It may throw to fail the read.</summary>
     public Action? BeforeEnd { get; init; }
 
-    /// <summary>The file is closed with this stream.</summary>
+    /// <summary>Whether disposing this stream also closes the file.</summary>
     public bool OwnsFile { get; init; }
 
     public override bool CanRead => true;

@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// Passes bytes through, one way only, and sums them on the way. It can be set back to where it began if what is below
-/// can.
+/// A one-way stream wrapper that computes the checksum of the data. It can be rewound to the start if the inner stream
+/// is seekable.
 /// </summary>
 internal sealed class SummingStream(Stream inner, ChecksumType type) : Stream
 {

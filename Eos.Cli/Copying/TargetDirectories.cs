@@ -4,19 +4,17 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Copying;
 
-/// <summary>
-/// Makes the directories of a copy. One that can't be made keeps only what is below it from being copied.
-/// </summary>
-/// <param name="makeLocal">Makes one on this machine.</param>
+/// <summary>Creates the target directories of a copy. A failed directory affects only its own subtree.</summary>
+/// <param name="makeLocal">Creates a local directory.</param>
 internal sealed class TargetDirectories(Session session, Action<string> makeLocal, int jobs)
 {
     private readonly ConcurrentDictionary<string, EosException> _failed = new(StringComparer.Ordinal);
 
-    /// <summary>The topmost directories that could not be made, and why.</summary>
+    /// <summary>The errors of the topmost directories that could not be created.</summary>
     public IEnumerable<EosException> Failures =>
         _failed.Where(f => !IsLost(Above(f.Key))).OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => f.Value);
 
-    /// <summary>Whether a path is a directory that could not be made, or lies below one.</summary>
+    /// <summary>Checks whether a path is in, or is itself, a directory that could not be created.</summary>
     public bool IsLost(string path)
     {
         if (_failed.IsEmpty)
@@ -28,7 +26,8 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
     }
 
     /// <summary>
-    /// Level by level, so that none is made as the parent of another. One that exists keeps its mode.
+    /// Creates private directories level by level, so that none is created implicitly as a parent. Existing directories
+    /// keep their mode.
     /// </summary>
     public async Task MakePrivateAsync(IReadOnlyList<PrivateDirectory> directories, CancellationToken cancel)
     {
@@ -48,8 +47,8 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
             .ToHashSet(StringComparer.Ordinal);
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = cancel };
 
-        // only directories without one below them need to be asked for: their parents come with them. Where one fails,
-        // the one above it is asked for
+        // Request only the leaf directories, because their parents are created with them. If a leaf fails, request its
+        // parent instead.
         var wanted = Leaves(remote);
         var made = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
         while (wanted.Count > 0)

@@ -1,12 +1,12 @@
 namespace Eos.Cli.Render;
 
-/// <summary>Attributes as `-j attr` prints them: one object for each, nested at the dots of its key.</summary>
+/// <summary>Formats attributes for <c>-j attr</c>: one object per attribute, nested at the dots in its key.</summary>
 internal static class AttributesJson
 {
-    /// <summary>Dots beyond this depth stay in the last name: readers of JSON limit the depth.</summary>
+    /// <summary>The max nesting depth, since JSON parsers limit it. Further dots stay in the last name.</summary>
     private const int MaxLevels = 32;
 
-    /// <summary>`{"attr":{"get":[{"user":{"run":"7"}}]},"errormsg":"","retc":"0"}`.</summary>
+    /// <summary>Returns JSON such as <c>{"attr":{"get":[{"user":{"run":"7"}}]},"errormsg":"","retc":"0"}</c>.</summary>
     public static string Write(string verb, IEnumerable<KeyValuePair<string, string>> attributes, string? path) =>
         Pairs.JsonText(json =>
         {

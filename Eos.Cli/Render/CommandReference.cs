@@ -4,9 +4,7 @@ using System.Text;
 
 namespace Eos.Cli.Render;
 
-/// <summary>
-/// The reference of the command line as Markdown, made from the definitions of the commands: docs/reference/cli.md.
-/// </summary>
+/// <summary>Generates the Markdown command reference (docs/reference/cli.md) from the command definitions.</summary>
 internal static class CommandReference
 {
     public static string Write(Command root)
@@ -68,7 +66,7 @@ internal static class CommandReference
             text.Append('\n');
     }
 
-    /// <summary>The line of usage of a command, which is written <paramref name="name"/>.</summary>
+    /// <summary>Returns the usage line of a command that is invoked as <paramref name="name"/>.</summary>
     public static string Usage(Command command, string name)
     {
         var options = command.Options.Where(o => !o.Hidden && o is not HelpOption).ToList();
@@ -83,20 +81,20 @@ internal static class CommandReference
         );
     }
 
-    /// <summary>What follows the name of an option.</summary>
+    /// <summary>Returns the value placeholder of an option, or an empty string for a flag.</summary>
     public static string ValueOf(Option option) =>
         option.Arity.MaximumNumberOfValues == 0 || option.ValueType == typeof(bool)
             ? ""
             : $" <{option.HelpName ?? "value"}>";
 
-    /// <summary>How an argument stands in a line of usage.</summary>
+    /// <summary>Formats an argument for a usage line.</summary>
     private static string Usage(Argument argument)
     {
         var name = argument.Arity.MaximumNumberOfValues > 1 ? $"<{argument.Name}>…" : $"<{argument.Name}>";
         return argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name;
     }
 
-    /// <summary>Angle brackets and stars are meant as they stand.</summary>
+    /// <summary>Escapes angle brackets and asterisks for Markdown.</summary>
     private static string Safe(string text) =>
         text.Replace("<", "\\<", StringComparison.Ordinal).Replace("*", "\\*", StringComparison.Ordinal);
 }

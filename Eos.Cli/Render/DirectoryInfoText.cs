@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>`fileinfo` of a directory. Sums over the whole tree are late by some seconds.</summary>
+/// <summary>Formats the <c>fileinfo</c> output of a directory. Tree totals lag by a few seconds.</summary>
 internal static class DirectoryInfoText
 {
     public static string Human(DirectoryInformation info, TimeZoneInfo zone, Names names)
@@ -61,7 +61,7 @@ internal static class DirectoryInfoText
         return pairs.Line();
     }
 
-    /// <summary>Changes with each change of the directory's names.</summary>
+    /// <summary>Returns an entity tag that changes whenever the entries of the directory change.</summary>
     private static string Etag(DirectoryInformation info) =>
         $"{info.Directory.Id.Value:x}:{info.Directory.Times.Modified.Seconds.ToString(CultureInfo.InvariantCulture)}.{info.Directory.Times.Modified.NanosecondOfSecond / 1_000_000:d3}";
 }

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>What `ls` was asked to show of each entry.</summary>
+/// <summary>The options that select what <c>ls</c> shows for each entry.</summary>
 internal sealed record ListingStyle(
     bool Long,
     bool Inode,
@@ -15,20 +15,20 @@ internal sealed record ListingStyle(
     bool Classify
 )
 {
-    /// <summary>How many copies are on disk and on tape.</summary>
+    /// <summary>Whether the number of copies on disk and on tape is shown.</summary>
     public bool Copies { get; init; }
 
-    /// <summary>More is shown than the name.</summary>
+    /// <summary>Whether the listing shows more than the name.</summary>
     public bool IsDetailed => Long || Checksum || Copies;
 }
 
-/// <summary>The lines of `ls`.</summary>
+/// <summary>Formats directory entries for <c>ls</c>.</summary>
 internal static class EntryText
 {
     private const long SixMonths = 182 * 24 * 3600L;
 
     /// <summary>
-    /// One line without its end. <paramref name="now"/> decides whether the hour or the year is shown.
+    /// Formats an entry without a line break. <paramref name="now"/> determines whether the time or the year is shown.
     /// </summary>
     public static string Line(Entry entry, ListingStyle style, Names names, Instant now, TimeZoneInfo zone)
     {
@@ -69,8 +69,8 @@ internal static class EntryText
     }
 
     /// <summary>
-    /// `drwxr-sr-x`: type, nine permissions with s and t, and `+` at the end for extended attributes (T with the sticky
-    /// bit then).
+    /// Formats a mode, such as <c>drwxr-sr-x</c>. If the entry has extended attributes, the last character is <c>+</c>,
+    /// or <c>T</c> if the sticky bit is also set.
     /// </summary>
     public static string Mode(EntryKind kind, EntryAttributes attributes)
     {
@@ -96,13 +96,13 @@ internal static class EntryText
         return new string(text);
     }
 
-    /// <summary>A directory's inode is its id; a file's is its id above 28 bits, as EOS encodes it.</summary>
+    /// <summary>Returns the inode number as in EOS: a directory's id, or a file's id shifted by 28 bits.</summary>
     public static ulong Inode(Entry entry) => Inode(entry.Kind, entry.Id);
 
     /// <inheritdoc cref="Inode(Entry)"/>
     public static ulong Inode(EntryKind kind, ulong id) => kind == EntryKind.File ? new FileId(id).Inode : id;
 
-    /// <summary>`Nov 21 04:40`, or `Nov 21  2025` for what is older than half a year or lies in the future.</summary>
+    /// <summary>Formats a time as "Nov 21 04:40", or "Nov 21 2025" if over six months old or in the future.</summary>
     public static string Date(Instant time, Instant now, TimeZoneInfo zone)
     {
         var age = now.Seconds - time.Seconds;
@@ -113,7 +113,7 @@ internal static class EntryText
         );
     }
 
-    /// <summary>The entry for programs.</summary>
+    /// <summary>Returns the machine-readable record of an entry.</summary>
     public static Pairs Record(Entry entry) =>
         new Pairs()
             .Add("name", entry.Name)
@@ -137,7 +137,7 @@ internal static class EntryText
             .Add("mtime", entry.Attributes.Times.Modified.ToString())
             .Add("ctime", entry.Attributes.Times.Changed.ToString());
 
-    /// <summary>Type and permissions as stat(2) has them: `40755`, `100644`.</summary>
+    /// <summary>Formats the file type and permissions in octal as in stat(2), such as 40755 or 100644.</summary>
     public static string OctalMode(EntryKind kind, uint mode) =>
         kind switch
         {

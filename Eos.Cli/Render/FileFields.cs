@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>Single fields of `fileinfo`, each spelled in one way wherever it is printed.</summary>
+/// <summary>Formats individual <c>fileinfo</c> fields, so that all commands print them the same way.</summary>
 internal static class FileFields
 {
     private const ulong FilesPerFolder = 10_000;
@@ -29,10 +29,10 @@ internal static class FileFields
             ? ["xstype: " + f.File.Content.Checksum.Type.Name(), "xs:     " + f.File.Content.Checksum.Hex]
             : [];
 
-    /// <summary>Permissions as four octal digits.</summary>
+    /// <summary>Formats the permission bits as four octal digits.</summary>
     public static string Octal(uint mode) => Convert.ToString((int)(mode & 0xfff), 8).PadLeft(4, '0');
 
-    /// <summary>`Sat Nov 21 04:40:30 2026`, in the zone of the reader.</summary>
+    /// <summary>Formats a time in the given zone, as in <c>Sat Nov 21 04:40:30 2026</c>.</summary>
     public static string Date(Instant time, TimeZoneInfo zone)
     {
         var local = TimeZoneInfo.ConvertTime(time.ToDateTimeOffset(), zone);
@@ -42,16 +42,16 @@ internal static class FileFields
             + local.ToString(" HH:mm:ss yyyy", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>EOS's entity tag: inode and checksum.</summary>
+    /// <summary>Returns the entity tag in the format of CERN's EOS: the inode number and the checksum.</summary>
     public static string Etag(FileRecord file) =>
         $"\"{EntryText.Inode(EntryKind.File, file.Id.Value).ToString(CultureInfo.InvariantCulture)}:{file.Content.Checksum.Hex}\"";
 
     /// <summary>
-    /// EOS counts changes of a record; here the moment of the last one stands for the count. Grows with each change.
+    /// Returns a value that grows with each change. CERN's EOS uses a change counter; Eos uses the change time instead.
     /// </summary>
     public static ulong Clock(Instant changed) => (ulong)Math.Max(0, changed.Nanoseconds);
 
-    /// <summary>What there is to say about a file and its replicas.</summary>
+    /// <summary>Returns the health status of a file and its replicas.</summary>
     public static string Status(FileInformation info)
     {
         var content = info.File.Content;
@@ -72,7 +72,7 @@ internal static class FileFields
     public static string BlockSize(LayoutId layout) =>
         layout.BlockSize >= 1 << 20 ? $"{layout.BlockSize >> 20}M" : $"{layout.BlockSize >> 10}k";
 
-    /// <summary>Copies on disk and on tape.</summary>
+    /// <summary>Formats the redundancy of a file on disk and on tape.</summary>
     public static string Redundancy(FileInformation info) =>
         Redundancy(info.File.Content.Layout, info.GoodCopies, info.File.IsOnTape());
 
@@ -81,8 +81,8 @@ internal static class FileFields
 
     public static FsView? View(FileInformation info, FsId fs) => info.Replicas.FirstOrDefault(v => v.Id == fs);
 
-    /// <summary>Where a filesystem keeps the bytes: EOS's two levels of hexadecimal names, or PACK@OFFSET.</summary>
-    /// <param name="seen">What the servers that were asked have said.</param>
+    /// <summary>Returns a replica's path on disk: two hexadecimal levels as in EOS, or PACK@OFFSET.</summary>
+    /// <param name="seen">The replica states that the data servers reported.</param>
     public static string PhysicalPath(FsView view, FileId file, IEnumerable<ReplicaState> seen)
     {
         var item = seen.FirstOrDefault(state => state.Fs == view.Id)?.Item;

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>`fileinfo -j`: one object, with EOS's keys.</summary>
+/// <summary>Formats <c>fileinfo -j</c> output as one JSON object with the keys of CERN's EOS.</summary>
 internal static class FileInfoJson
 {
     public static string Write(FileInformation info, IReadOnlyList<ReplicaState>? seen = null) =>
@@ -54,7 +54,7 @@ internal static class FileInfoJson
             json.WriteEndObject();
         });
 
-    /// <param name="children">Null: they are left out.</param>
+    /// <param name="children">The entries of the directory, or null to omit them.</param>
     public static string Write(DirectoryInformation info, IReadOnlyList<Entry>? children) =>
         Pairs.JsonText(json =>
         {

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>`fileinfo` of a file, for people and as `key=value`.</summary>
+/// <summary>Formats the <c>fileinfo</c> output of a file, as readable text or as <c>key=value</c> pairs.</summary>
 internal static class FileInfoText
 {
     private static readonly Column[] ReplicaColumns =
@@ -23,7 +23,7 @@ internal static class FileInfoText
         new("geotag"),
     ];
 
-    /// <param name="seen">What the servers have said of their replicas; null: no paths on disks are shown.</param>
+    /// <param name="seen">The replica states reported by the servers, or null to omit physical paths.</param>
     public static string Human(
         FileInformation info,
         IReadOnlyList<ReplicaState>? seen,

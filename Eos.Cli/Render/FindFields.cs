@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>The keys that `find` can print of an entry, each spelled in one way.</summary>
+/// <summary>Formats the fields that <c>find</c> can print for an entry.</summary>
 internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, string endpoint)
 {
     private const string EntityTag = "etag";
@@ -14,7 +14,7 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
 
     private readonly Dictionary<FsId, FsView> _views = views.ToDictionary(v => v.Id);
 
-    /// <summary>A line for people: the path alone, with keys behind it.</summary>
+    /// <summary>Returns the human-readable line for an entry: the path followed by the requested fields.</summary>
     public string Line(TreeRow row)
     {
         var path = PathOf(row);
@@ -27,7 +27,7 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
             + (keys.Length == 0 && row.Kind == EntryKind.Link ? " -> " + PlainText.Name(row.Target) : keys);
     }
 
-    /// <summary>The same for programs.</summary>
+    /// <summary>Returns the machine-readable record of an entry.</summary>
     public Pairs Pairs(TreeRow row)
     {
         var pairs = new Pairs().Add("path", PathOf(row)).Add("type", TypeOf(row));
@@ -43,13 +43,11 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
         return pairs;
     }
 
-    /// <summary>The attribute of `-p` goes by its own name.</summary>
+    /// <summary>Returns the printed name of a key. The <c>-p</c> attribute is shown without its prefix.</summary>
     private string Shown(string key) =>
         style.OutputFormat == FindFormat.Path && IsAttribute(key) ? key[AttributePrefix.Length..] : key;
 
-    /// <summary>
-    /// Attributes are in quotes, but for that of `-p`, which ends the line; an entity tag has its own.
-    /// </summary>
+    /// <summary>Quotes attribute values, except that of <c>-p</c>, which ends the line. ETags have quotes.</summary>
     private string Text(string key, string value) =>
         key == EntityTag ? value
         : !IsAttribute(key) ? PlainText.Value(value)

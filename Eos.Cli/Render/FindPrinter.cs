@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>What a line of `find` is.</summary>
+/// <summary>The kind of line that <c>find</c> prints for each entry.</summary>
 internal enum FindFormat
 {
     Path = 0,
@@ -16,7 +16,7 @@ internal enum FindFormat
     Du = 5,
 }
 
-/// <summary>How `find` prints.</summary>
+/// <summary>The output options of <c>find</c>.</summary>
 internal sealed record FindStyle
 {
     private static readonly string[] OfFilesystems = ["online", "partition", "hosts"];
@@ -28,11 +28,11 @@ internal sealed record FindStyle
     public bool DirectoriesOnly => OutputFormat is FindFormat.ChildCount or FindFormat.TreeCount;
     public bool NeedsViews => OutputFormat == FindFormat.FileInfo || Keys.Any(OfFilesystems.Contains);
 
-    /// <summary>The path alone does not need what is known of the entry.</summary>
+    /// <summary>Checks whether the output needs the metadata of each entry rather than only its path.</summary>
     public bool NeedsRecords(Form form) => OutputFormat != FindFormat.Path || !Keys.IsEmpty || form != Form.Human;
 }
 
-/// <summary>Prints what was found, as it comes.</summary>
+/// <summary>Prints the results of <c>find</c> as they arrive.</summary>
 internal abstract class FindPrinter(TextWriter output)
 {
     protected TextWriter Output => output;
@@ -54,7 +54,7 @@ internal abstract class FindPrinter(TextWriter output)
 
     public abstract void Print(TreeRow row);
 
-    /// <summary>Nothing follows.</summary>
+    /// <summary>Completes the output after the last result.</summary>
     /// <param name="code">The exit code.</param>
     public virtual void End(int code) { }
 
@@ -89,7 +89,7 @@ internal abstract class FindPrinter(TextWriter output)
             Output.WriteLine(form == Form.Monitoring ? fields.Pairs(row).Line() : fields.Line(row));
     }
 
-    /// <summary>EOS's frame, row by row: what was found may be more than fits into memory.</summary>
+    /// <summary>Streams EOS's JSON envelope row by row, because the results may not fit in memory.</summary>
     private sealed class Envelope(TextWriter output, FindFields fields) : FindPrinter(output)
     {
         private string _before = "{\n\"result\": [\n";

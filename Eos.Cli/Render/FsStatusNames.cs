@@ -4,7 +4,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Cli.Render;
 
-/// <summary>EOS's words for the states of filesystems.</summary>
+/// <summary>The names that CERN's EOS uses for filesystem states.</summary>
 internal static class FsStatusNames
 {
     public static string NameOf(BootStatus status) => FsConfiguration.WordOf(status);
@@ -20,14 +20,12 @@ internal static class FsStatusNames
             _ => "undef",
         };
 
-    /// <summary>
-    /// EOS's `health`: what is known of the disk itself, and of replicas that were found bad and are not made good yet.
-    /// </summary>
+    /// <summary>Returns EOS's <c>health</c>: the disk error, the count of unrepaired replicas, or "ok".</summary>
     public static string Health(FsReport report) =>
         report.Health.Error != Errno.None ? report.Health.Error.Text()
         : report.Usage.Faults.Open > 0 ? $"{report.Usage.Faults.Open} bad"
         : "ok";
 
-    /// <summary>Per cent with two decimals; 0 of nothing.</summary>
+    /// <summary>Returns the used share of the capacity in percent, or 0 if the capacity is 0.</summary>
     public static double Filled(ulong used, ulong capacity) => capacity == 0 ? 0 : 100.0 * used / capacity;
 }

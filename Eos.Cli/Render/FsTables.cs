@@ -4,10 +4,10 @@ using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Render;
 
-/// <summary>The forms of `fs ls`, with EOS's columns and keys. What only XRootD servers measure is 0.</summary>
+/// <summary>Formats <c>fs ls</c> with EOS's columns and keys. Metrics specific to XRootD servers are 0.</summary>
 internal static class FsTables
 {
-    /// <summary>Which columns, and which filesystems.</summary>
+    /// <summary>Selects the columns and the filesystems that a table shows.</summary>
     public enum Kind
     {
         Default = 1,
@@ -127,7 +127,7 @@ internal static class FsTables
             _ => Table.Draw(Default, [.. rows.Select(Cells)]),
         };
 
-    /// <summary>The keys of EOS's `fs ls -m`, in EOS's order, and behind them what was found wrong.</summary>
+    /// <summary>Returns the keys of EOS's <c>fs ls -m</c> in EOS's order, followed by the error counters.</summary>
     public static Pairs Record(FsView fs)
     {
         var id = fs.Report.Identity;
@@ -192,7 +192,7 @@ internal static class FsTables
             .Add("stat.blockchecksum.missing", usage.Unsummed);
     }
 
-    /// <summary>What is set, else what holds without it.</summary>
+    /// <summary>Returns the configured value of a key, or the default if the key is not set.</summary>
     private static string Key(FsConfiguration keys, string key) =>
         keys[key] is { Length: > 0 } set ? set : SpaceDefaults.All[key];
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Eos.Cli.Render;
 
-/// <summary>How far a long command is: one line that is written over, for somebody who can see it.</summary>
+/// <summary>Shows the progress of a long command on one line, rewritten in place, in interactive use only.</summary>
 internal sealed class ProgressLine(Session session) : IDisposable
 {
     private readonly Stopwatch _clock = Stopwatch.StartNew();
@@ -17,10 +17,10 @@ internal sealed class ProgressLine(Session session) : IDisposable
         _isShown = true;
     }
 
-    /// <summary>For work that has nothing to count: what is awaited, and since when.</summary>
+    /// <summary>Shows a status text and the elapsed time, for work without measurable progress.</summary>
     public void ShowWaiting(string text) => Show($"{text} ({(int)_clock.Elapsed.TotalSeconds} s)");
 
-    /// <summary>Takes the line away, before anything else is printed.</summary>
+    /// <summary>Erases the progress line. Call this before printing other output.</summary>
     public void Clear()
     {
         if (!_isShown)

@@ -3,13 +3,13 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Render;
 
-/// <summary>One column of a table: its header and on which side its cells end.</summary>
+/// <summary>A table column, with its header and alignment.</summary>
 internal readonly record struct Column(string Header, bool Right = false);
 
-/// <summary>A table as EOS draws it: the header in a box, then the rows indented by one blank.</summary>
+/// <summary>Draws tables as EOS does: a boxed header, followed by rows indented by one space.</summary>
 internal static class Table
 {
-    /// <summary>The whole table, each line ended; nothing when there are no rows.</summary>
+    /// <summary>Returns the table with a trailing line break, or an empty string if there are no rows.</summary>
     public static string Draw(IReadOnlyList<Column> columns, IReadOnlyList<IReadOnlyList<string>> rows)
     {
         if (rows.Count == 0)

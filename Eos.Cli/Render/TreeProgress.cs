@@ -3,13 +3,13 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Render;
 
 /// <summary>
-/// How far work on a tree is: one line that is written over, for somebody who can see it. Faults are told as they come.
+/// Shows the progress of a recursive operation on one line, in interactive use only. Errors are printed as they occur.
 /// </summary>
 internal sealed class TreeProgress(Session session, string done)
 {
     private readonly ProgressLine _line = new(session);
 
-    /// <summary>Does something with a tree and gives the exit code.</summary>
+    /// <summary>Runs a recursive operation with a progress line and returns the exit code.</summary>
     public static async Task<int> ShowAsync(Session session, string done, Func<Action<TreePart>, Task<TreeDone>> work)
     {
         var progress = new TreeProgress(session, done);
@@ -32,6 +32,6 @@ internal sealed class TreeProgress(Session session, string done)
         _line.Show($"{done} {part.Files} files, {part.Directories} directories");
     }
 
-    /// <summary>Takes the line away.</summary>
+    /// <summary>Erases the progress line.</summary>
     public void Clear() => _line.Clear();
 }

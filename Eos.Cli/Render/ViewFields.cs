@@ -3,17 +3,17 @@ using Eos.Api;
 
 namespace Eos.Cli.Render;
 
-/// <summary>The keys that listings of nodes, groups and spaces have in common, in EOS's order.</summary>
+/// <summary>The fields shared by the listings of nodes, groups and spaces, in the order of CERN's EOS.</summary>
 internal static class ViewFields
 {
     public static Pairs Load(this Pairs record, ViewSums s) =>
         record.Add("avg.stat.disk.load", s.LoadAverage).Add("sig.stat.disk.load", s.LoadSigma);
 
-    /// <summary>Whole MB/s.</summary>
+    /// <summary>Adds the read and write rates, in whole MB/s.</summary>
     public static Pairs Rates(this Pairs record, ViewSums s) =>
         record.Add("sum.stat.disk.readratemb", (long)s.ReadRate).Add("sum.stat.disk.writeratemb", (long)s.WriteRate);
 
-    /// <summary>Nobody measures the network here.</summary>
+    /// <summary>Adds the network rates, which are always 0 because Eos does not measure them.</summary>
     public static Pairs Network(this Pairs record, string of) =>
         record
             .Add($"{of}.stat.net.ethratemib", 0L)
@@ -44,7 +44,7 @@ internal static class ViewFields
             .Add("avg.stat.statfs.filled", s.FilledAverage)
             .Add("sig.stat.statfs.filled", s.FilledSigma);
 
-    /// <summary>The part of a place before the domain, with its port.</summary>
+    /// <summary>Removes the domain from a host name and keeps the port.</summary>
     public static string Brief(string place)
     {
         var colon = place.LastIndexOf(':');
@@ -52,7 +52,7 @@ internal static class ViewFields
         return char.IsAsciiDigit(host.FirstOrDefault('-')) ? place : host.Split('.')[0] + port;
     }
 
-    /// <summary>Whether a row is meant by one of the words; none means all.</summary>
+    /// <summary>Checks whether any name contains one of the filters. An empty filter list matches all.</summary>
     public static bool IsMeant(IReadOnlyCollection<string> parts, params IEnumerable<string> names) =>
         parts.Count == 0 || names.Any(name => parts.Any(text => name.Contains(text, StringComparison.Ordinal)));
 

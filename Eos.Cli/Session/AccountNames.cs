@@ -9,14 +9,14 @@ namespace Eos.Cli;
 /// <summary>The names of the users and teams that the instance stores. They are requested once, on first use.</summary>
 internal sealed class AccountNames(Session session)
 {
-    /// <summary>The ids up to that of nobody belong to no account.</summary>
+    /// <summary>The highest reserved id. Ids up to that of the user <c>nobody</c> never belong to an account.</summary>
     private const uint LastReserved = 99;
 
     private readonly Lazy<IReadOnlyList<AdminRecord>> _records = new(() => Request(session));
 
     private readonly Dictionary<string, ILookup<string, AdminRecord>> _indexes = [];
 
-    /// <summary>The user is on another machine, whose ids mean other people.</summary>
+    /// <summary>Whether account names override local names, because a remote machine's ids are unrelated.</summary>
     public bool TakePrecedence => session.Options.Login is not null;
 
     public string? User(uint uid) => uid > LastReserved ? Find("uid", $"{uid}")?.ValueOf("name") : null;
@@ -38,7 +38,7 @@ internal sealed class AccountNames(Session session)
         }
         catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
         {
-            return []; // an anonymous caller, or an earlier release
+            return []; // The caller is anonymous, or the server is an older release.
         }
     }
 

@@ -3,13 +3,13 @@ using Eos.Kernel;
 namespace Eos.Cli;
 
 /// <summary>
-/// Before much is destroyed somebody confirms it: by typing a word, or by an option where nobody sits at a terminal.
+/// Asks the user to confirm a destructive operation. Non-interactive callers must pass an option instead.
 /// </summary>
 internal static class Confirmation
 {
-    /// <param name="question">What would happen, and what is to be typed.</param>
-    /// <param name="option">Says the same on the command line.</param>
-    /// <exception cref="EosException">EINVAL: it is not meant, or nobody can be asked.</exception>
+    /// <param name="question">The prompt, which describes the operation and the text to type.</param>
+    /// <param name="option">The command-line option that skips the prompt.</param>
+    /// <exception cref="EosException">EINVAL if the user declines or the session is not interactive.</exception>
     public static void Ask(Session session, string what, string question, string text, string option)
     {
         if (!session.Terminal.InputIsTerminal || session.Options.Batch)

@@ -2,13 +2,13 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>How a failure leaves the program: its errno is the exit code, its text goes to standard error.</summary>
+/// <summary>Reports command failures: the errno is the exit code, and the message goes to standard error.</summary>
 internal static class Failure
 {
-    /// <summary>`error: text (errc=2) (No such file or directory)`.</summary>
+    /// <summary>Formats an error, as in <c>error: text (errc=2) (No such file or directory)</c>.</summary>
     public static string Line(Errno why, string text) => $"error: {text} (errc={(int)why}) ({why.Text()})";
 
-    /// <summary>Prints the failure, in JSON also to standard output, and gives the exit code.</summary>
+    /// <summary>Prints a failure and returns the exit code. In JSON mode, also writes to standard output.</summary>
     public static int Report(Terminal terminal, Form form, EosException failure)
     {
         if (form == Form.Json)
@@ -18,7 +18,7 @@ internal static class Failure
         return (int)failure.Why;
     }
 
-    /// <summary>What the operating system said of a local file, in errnos.</summary>
+    /// <summary>Converts a local file system exception to an exception with the matching errno.</summary>
     public static EosException OfLocal(string path, Exception problem) =>
         new(
             problem switch

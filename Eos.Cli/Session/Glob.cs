@@ -1,13 +1,13 @@
 namespace Eos.Cli;
 
 /// <summary>
-/// Patterns of file names: * ? [a-z] [!a-z], as a shell has them. A backslash takes the next character as it is.
+/// Matches file names against shell patterns with * ? [a-z] and [!a-z]. A backslash escapes the next character.
 /// </summary>
 internal static class Glob
 {
     public static bool IsPattern(string name) => name.AsSpan().IndexOfAny('*', '?', '[') >= 0;
 
-    /// <summary>Whether the whole of <paramref name="name"/> fits. A leading dot is matched by a dot only.</summary>
+    /// <summary>Checks whether a whole name matches a pattern. Only a literal dot matches a leading dot.</summary>
     public static bool Fits(string pattern, string name) =>
         (!name.StartsWith('.') || pattern.StartsWith('.')) && Match(pattern, name);
 
@@ -41,9 +41,7 @@ internal static class Glob
         return name.Length == 0;
     }
 
-    /// <summary>
-    /// Whether the class at the head of the pattern holds <paramref name="c"/>; null when the bracket is not closed.
-    /// </summary>
+    /// <summary>Checks whether a leading character class matches a character. Returns null if it is unclosed.</summary>
     private static bool? Class(ReadOnlySpan<char> pattern, char c, out int taken)
     {
         taken = 1;

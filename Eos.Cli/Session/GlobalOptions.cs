@@ -12,58 +12,58 @@ internal enum Form
     Json = 2,
 }
 
-/// <summary>What stands before the command, with the environment behind it.</summary>
+/// <summary>The global options, taken from the arguments before the command and from the environment.</summary>
 internal sealed record GlobalOptions
 {
     public const string DefaultEndpoint = "127.0.0.1:2552";
 
-    /// <summary>No prompts, no progress.</summary>
+    /// <summary>Whether prompts and progress output are disabled.</summary>
     public bool Batch { get; init; }
 
-    /// <summary>A script ends at the first command that fails.</summary>
+    /// <summary>Whether a script stops at the first failed command.</summary>
     public bool StopsOnError { get; init; }
 
     public bool Silent { get; init; }
     public Form Form { get; init; }
 
-    /// <summary>host:port of gateways, tried in turn.</summary>
+    /// <summary>The gateways as host:port, tried in order.</summary>
     public IReadOnlyList<string> Endpoints { get; init; } = [DefaultEndpoint];
 
-    /// <summary>The same nodes, if they were named by `http://` or `https://`. Then no key is used.</summary>
+    /// <summary>The gateways as URLs, if they were specified with HTTP or HTTPS. No key is used then.</summary>
     public IReadOnlyList<Uri> Urls { get; init; } = [];
 
-    /// <summary>The stored login that the connection uses; null: none.</summary>
+    /// <summary>The stored login that the connection uses, or null.</summary>
     public SavedLogin? Login { get; init; }
 
-    /// <summary>PEM files with the user's certificate and its key; null: none.</summary>
+    /// <summary>The PEM files of the user's certificate and private key, or null.</summary>
     public (string Certificate, string? Key)? CertificateFiles { get; init; }
 
-    /// <summary>For each request; null: for ever.</summary>
+    /// <summary>The timeout of each request, or null for no timeout.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>File with the client key of the instance; null: none.</summary>
+    /// <summary>The file that contains the instance's client key, or null.</summary>
     public string? KeyFile { get; init; }
 
-    /// <summary>Where a node of this machine usually has its socket.</summary>
+    /// <summary>The default path of a local node's Unix socket.</summary>
     public const string DefaultSocket = $"{DefaultSocketFolder}/socket";
 
-    /// <summary>It is there also while the node's service starts or restarts, so that a command waits for it.</summary>
+    /// <summary>The default socket directory. It exists while the node (re)starts, so that commands wait.</summary>
     public const string DefaultSocketFolder = "/run/eos";
 
-    /// <summary>Unix sockets of nodes of this machine, tried in turn; none: the network is used.</summary>
+    /// <summary>The Unix sockets of local nodes, tried in order. If the list is empty, the network is used.</summary>
     public IReadOnlyList<string> Sockets { get; init; } = [];
 
     /// <summary>
-    /// When no socket answers any more, the network is used, if there is a key for it. Not for somebody who named the
-    /// socket.
+    /// Whether to fall back to the network, given a key, when no socket responds. False if <c>--socket</c> was
+    /// specified.
     /// </summary>
     public bool MayLeaveSockets { get; init; }
 
-    /// <summary>Which sockets to use, by what the caller named.</summary>
-    /// <param name="option">--socket.</param>
-    /// <param name="variable">EOS_SOCKET: one path or several.</param>
-    /// <param name="choosesNetwork">--mgm or --key stands in the line.</param>
-    /// <param name="knowsNetwork">A key or a gateway is known, from wherever.</param>
+    /// <summary>Selects the sockets to use. Returns an empty list if the network should be used.</summary>
+    /// <param name="option">The value of <c>--socket</c>.</param>
+    /// <param name="variable">The value of EOS_SOCKET, a comma-separated list of paths.</param>
+    /// <param name="choosesNetwork">Whether <c>--mgm</c> or <c>--key</c> is on the command line.</param>
+    /// <param name="knowsNetwork">Whether a key or gateway is configured in any way.</param>
     public static IReadOnlyList<string> SocketsOf(
         string? option,
         string? variable,
@@ -83,9 +83,7 @@ internal sealed record GlobalOptions
 
     public Claim Claim { get; init; } = Claim.Nobody;
 
-    /// <summary>
-    /// Splits `host:port,host:port`, each with or without `root://`; a host without a port gets the default port.
-    /// </summary>
+    /// <summary>Parses <c>host:port,host:port</c>. The port and a <c>root://</c> prefix are optional.</summary>
     public static IReadOnlyList<string> ParseEndpoints(string text)
     {
         var found = new List<string>();
@@ -108,7 +106,7 @@ internal sealed record GlobalOptions
         return found.Count > 0 ? found : throw new EosException(Errno.Invalid, "no MGM is given");
     }
 
-    /// <summary>The nodes in `https://host,https://host:port`; none if they are not named so.</summary>
+    /// <summary>Parses <c>https://host,https://host:port</c>. The list is empty without HTTP(S) URLs.</summary>
     public static IReadOnlyList<Uri> ParseUrls(string text)
     {
         var parts = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
@@ -127,7 +125,7 @@ internal sealed record GlobalOptions
         }
     }
 
-    /// <summary>Seconds, with or without a fraction or a trailing s.</summary>
+    /// <summary>Parses a number of seconds, with an optional fraction and an optional <c>s</c> suffix.</summary>
     public static TimeSpan ParseTimeout(string text) =>
         double.TryParse(
             text.TrimEnd('s'),
@@ -138,9 +136,7 @@ internal sealed record GlobalOptions
             ? TimeSpan.FromSeconds(seconds)
             : throw new EosException(Errno.Invalid, $"'{text}' is not a number of seconds above 0");
 
-    /// <summary>
-    /// The caller, and the role that was asked for. The holder of the key is root; a socket asks the kernel.
-    /// </summary>
+    /// <summary>Builds the identity and role. A key holder is root; on a socket, the kernel sets the user.</summary>
     public static Claim ClaimOf(string? user, string? group, string app, Names names) =>
         new(0, 0, names.User(0), Environment.MachineName, app)
         {

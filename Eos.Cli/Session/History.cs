@@ -1,6 +1,6 @@
 namespace Eos.Cli;
 
-/// <summary>The lines typed so far, newest last, kept in a file of at most <see cref="Limit"/> lines.</summary>
+/// <summary>The shell's command history, newest last, stored in a file of at most <see cref="Limit"/> lines.</summary>
 internal sealed class History
 {
     private readonly List<string> _lines;
@@ -19,7 +19,7 @@ internal sealed class History
 
     public IReadOnlyList<string> Lines => _lines;
 
-    /// <summary>That in the file of EOS_HISTORY_FILE, or in this user's home.</summary>
+    /// <summary>Loads the history from EOS_HISTORY_FILE, or from the user's home directory.</summary>
     public static History OfThisUser() =>
         Load(
             Environment.GetEnvironmentVariable("EOS_HISTORY_FILE") is { Length: > 0 } file
@@ -27,7 +27,7 @@ internal sealed class History
                 : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".eos_history")
         );
 
-    /// <summary>The history in <paramref name="file"/>; an unreadable or missing file is an empty history.</summary>
+    /// <summary>Loads the history from a file. A missing or unreadable file yields an empty history.</summary>
     public static History Load(string? file)
     {
         try
@@ -44,7 +44,7 @@ internal sealed class History
         }
     }
 
-    /// <summary>Remembers a line unless it is empty or the same as the one before, and leaves browsing.</summary>
+    /// <summary>Adds a line unless it is empty or repeats the last one, and resets the browsing position.</summary>
     public void Add(string line)
     {
         if (line.Trim().Length > 0 && (_lines.Count == 0 || _lines[^1] != line))
@@ -57,7 +57,7 @@ internal sealed class History
         _draft = "";
     }
 
-    /// <summary>The line before the one shown; what was being typed is kept for <see cref="Newer"/>.</summary>
+    /// <summary>Returns the previous line, or null. Saves the unfinished input for <see cref="Newer"/>.</summary>
     public string? Older(string shown)
     {
         if (_at == 0)
@@ -67,7 +67,7 @@ internal sealed class History
         return _lines[--_at];
     }
 
-    /// <summary>The line after the one shown, at the end the unfinished one.</summary>
+    /// <summary>Returns the next line, then the unfinished input, and null after that.</summary>
     public string? Newer()
     {
         if (_at == _lines.Count)
@@ -76,8 +76,8 @@ internal sealed class History
     }
 
     /// <summary>
-    /// The newest line that contains <paramref name="text"/>, not looking past <paramref name="before"/>; -1 when none
-    /// does.
+    /// Returns the index of the newest line before <paramref name="before"/> that contains <paramref name="text"/>, or
+    /// -1.
     /// </summary>
     public int Find(string text, int before)
     {
@@ -87,7 +87,7 @@ internal sealed class History
         return -1;
     }
 
-    /// <summary>Writes the file; a folder that cannot be written costs the history, not the session.</summary>
+    /// <summary>Writes the history file. Write errors are ignored so that they do not end the session.</summary>
     public void Save()
     {
         if (_file is null)

@@ -2,7 +2,7 @@ using System.IO.Enumeration;
 
 namespace Eos.Cli;
 
-/// <summary>Environment variables of CERN's EOS that nothing here reads.</summary>
+/// <summary>Warns about environment variables of CERN's EOS that Eos ignores.</summary>
 internal static class IneffectiveVariables
 {
     private static readonly string[] OfClient = ["EOS_CONSOLE_DEBUG"];
@@ -20,7 +20,7 @@ internal static class IneffectiveVariables
         "EOS_START_SYNC_SEPARATELY",
     ];
 
-    /// <summary>A warning for each of the names that would count for that command in CERN's EOS.</summary>
+    /// <summary>Returns a warning for each ignored variable that would affect the command in CERN's EOS.</summary>
     public static IEnumerable<string> WarningsFor(string? command, IEnumerable<string> names)
     {
         var patterns = command switch

@@ -1,8 +1,8 @@
 namespace Eos.Cli;
 
 /// <summary>
-/// Standard input whose reader can be called off: the read itself cannot, so it is left behind, and the process ends
-/// around it.
+/// Makes reads from standard input cancellable. The underlying read cannot be cancelled, so it is abandoned and stays
+/// pending until the process exits.
 /// </summary>
 internal sealed class InterruptibleInput(Stream inner) : Stream
 {

@@ -20,9 +20,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
 
     private readonly HttpClient _http = ClientOf(DirectHttp.Handler(Timeout).Trusting(authority));
 
-    /// <summary>
-    /// Downloads the certificate of the instance's authority, and checks it by its SHA-256 fingerprint.
-    /// </summary>
+    /// <summary>Downloads the instance's CA certificate and verifies its SHA-256 fingerprint.</summary>
     [SuppressMessage(
         "Security",
         "CA5359",
@@ -46,7 +44,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
         }
         catch (CryptographicException)
         {
-            // reported as a mismatch
+            // An invalid certificate is reported below as a fingerprint mismatch.
         }
         throw new EosException(
             Errno.AccessDenied,
@@ -54,7 +52,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
         );
     }
 
-    /// <param name="request">Null: asks which login methods there are.</param>
+    /// <param name="request">The login request, or null to list the available login methods.</param>
     public async Task<JsonObject> AskAsync(JsonObject? request, CancellationToken cancel)
     {
         var text = await SendAsync(_http, new Uri(node, "/login"), request, cancel);

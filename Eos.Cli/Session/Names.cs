@@ -5,17 +5,15 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>Names of users and groups as this machine knows them; a number without a name stays a number.</summary>
-/// <param name="asksSystem">Whom the files do not know, the C library is asked for.</param>
-/// <param name="accounts">The instance's own users; null: they are not known.</param>
+/// <summary>Maps user and group ids to names and back. An id without a name is shown as a number.</summary>
+/// <param name="asksSystem">Whether to query libc for users and groups that are not in the files.</param>
+/// <param name="accounts">The instance's own accounts, or null to ignore them.</param>
 internal sealed class Names(string passwd, string group, bool asksSystem = false, AccountNames? accounts = null)
 {
     private readonly Lazy<ConcurrentDictionary<uint, string>> _users = new(() => Read(passwd));
     private readonly Lazy<ConcurrentDictionary<uint, string>> _groups = new(() => Read(group));
 
-    /// <summary>
-    /// The two files of this machine, read when first needed, and behind them whatever else it knows users from.
-    /// </summary>
+    /// <summary>The local names: /etc/passwd and /etc/group, read on first use, with libc as the fallback.</summary>
     public static Names OfThisMachine { get; } = new("/etc/passwd", "/etc/group", asksSystem: true);
 
     public Names With(AccountNames others) => new(passwd, group, asksSystem, others);
@@ -24,20 +22,20 @@ internal sealed class Names(string passwd, string group, bool asksSystem = false
 
     public string Group(uint gid) => Name(_groups.Value, gid, SystemUsers.Group, id => accounts?.Group(id));
 
-    /// <summary>The line of `fileinfo` for the instance's own users and teams; empty for other owners.</summary>
+    /// <summary>Returns the <c>fileinfo</c> owner line for the instance's users and teams, otherwise "".</summary>
     public string OwnerLine(Owner owner) =>
         (accounts?.User(owner.Uid) ?? accounts?.Group(owner.Gid)) is null
             ? ""
             : $" Owner: {User(owner.Uid)} Group: {Group(owner.Gid)}\n";
 
-    /// <summary>The number of a name, or of a number; null for neither.</summary>
+    /// <summary>Returns the id for a name or a numeric string, or null if the name is unknown.</summary>
     public uint? Uid(string nameOrNumber) => Number(_users, nameOrNumber, SystemUsers.Uid, name => accounts?.Uid(name));
 
     /// <inheritdoc cref="Uid"/>
     public uint? Gid(string nameOrNumber) =>
         Number(_groups, nameOrNumber, SystemUsers.Gid, name => accounts?.Gid(name));
 
-    /// <summary>What the library said is kept: a listing asks for the same few again and again.</summary>
+    /// <summary>Resolves an id and caches the name, because listings request the same few ids repeatedly.</summary>
     private string Name(
         ConcurrentDictionary<uint, string> names,
         uint id,

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>Who runs this process, asked of the C library; nobody where there is none.</summary>
+/// <summary>POSIX information about this process. Without libc, the group is <c>nobody</c>.</summary>
 internal static partial class Posix
 {
     private const uint Nobody = 99;
@@ -13,8 +13,8 @@ internal static partial class Posix
     public static uint Gid => OperatingSystem.IsWindows() ? Nobody : GetEgid();
 
     /// <summary>
-    /// Null if all words are what was typed. Of bytes that are no UTF-8 the runtime makes U+FFFD, and names that differ
-    /// would become the same one.
+    /// Returns an error if an argument is not valid UTF-8, otherwise null. The runtime replaces invalid bytes with
+    /// U+FFFD, which would make different names equal.
     /// </summary>
     public static EosException? ArgumentsAreUnicode(IReadOnlyList<string> args) =>
         args.Any(w => w.Contains('\uFFFD'))

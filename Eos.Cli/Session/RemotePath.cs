@@ -1,13 +1,13 @@
 namespace Eos.Cli;
 
 /// <summary>
-/// Paths in the namespace as a user types them: absolute or relative to the shell's directory, with . and .. and
-/// doubled slashes.
+/// Handles namespace paths as users type them: absolute or relative to the working directory, with ".", ".." and
+/// repeated slashes.
 /// </summary>
 internal static class RemotePath
 {
     /// <summary>
-    /// The absolute path without "." and ".."; ".." at the root stays at the root. A trailing slash is dropped.
+    /// Returns the absolute path without ".", ".." or a trailing slash. The parent of the root is the root itself.
     /// </summary>
     public static string Resolve(string cwd, string typed)
     {
@@ -28,10 +28,10 @@ internal static class RemotePath
     public static string Join(string directory, string name) =>
         directory.EndsWith('/') ? directory + name : directory + "/" + name;
 
-    /// <summary>The last part of a path; empty for the root.</summary>
+    /// <summary>Returns the last component of a path, or an empty string for the root.</summary>
     public static string Name(string path) => path[(path.TrimEnd('/').LastIndexOf('/') + 1)..].TrimEnd('/');
 
-    /// <summary>The directory that holds <paramref name="path"/>; the root holds itself.</summary>
+    /// <summary>Returns the parent directory of a path. The root is its own parent.</summary>
     public static string Parent(string path)
     {
         var end = path.TrimEnd('/').LastIndexOf('/');

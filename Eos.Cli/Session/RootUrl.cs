@@ -7,22 +7,22 @@ using Eos.Kernel;
 namespace Eos.Cli;
 
 /// <summary>
-/// `root://HOST:PORT//path`. A command has one connection, so it takes such a URL only if the address is one of the
-/// instance that it is connected to.
+/// Handles <c>root://HOST:PORT//path</c> URLs. A command has only one connection, so a URL is accepted only if its
+/// address belongs to the connected instance.
 /// </summary>
 internal static class RootUrl
 {
     private const string Scheme = "root://";
     private const int DefaultPort = 1094;
 
-    /// <summary>The path in a URL, with its leading slashes. Null: the text is no URL with a path.</summary>
+    /// <summary>Returns the path of a URL with its leading slashes, or null if the text is not such a URL.</summary>
     public static string? PathOf(string typed) =>
         typed.StartsWith(Scheme, StringComparison.Ordinal) && typed.IndexOf('/', Scheme.Length) is var slash and > 0
             ? typed[slash..]
             : null;
 
-    /// <param name="typed">Words that are no URLs with a path are skipped.</param>
-    /// <exception cref="EosException">EXDEV: an address is not one of the session's instance.</exception>
+    /// <param name="typed">The arguments to check. Only URLs with a path are checked.</param>
+    /// <exception cref="EosException">EXDEV if an address belongs to another instance.</exception>
     public static Task RequireOwnAsync(Session session, IEnumerable<string> typed, CancellationToken cancel) =>
         RequireOwnAddressesAsync(
             session,
@@ -79,7 +79,7 @@ internal static class RootUrl
         return false;
     }
 
-    /// <summary>Null: it is no address. The port is -1 if there is none.</summary>
+    /// <summary>Parses an address, or returns null if it is invalid. A missing port is -1.</summary>
     private static Uri? Parse(string address) =>
         Uri.TryCreate(Scheme + address, UriKind.Absolute, out var url) && url.Host.Length > 0 ? url : null;
 
@@ -94,7 +94,7 @@ internal static class RootUrl
         return first.Intersect(second).Any() || (first.Any(IsLocal) && second.Any(IsLocal));
     }
 
-    /// <summary>Whether the host is this machine, and no other instance can be meant by it alone.</summary>
+    /// <summary>Checks whether the host is local and no other instance listens on the default port.</summary>
     private static async Task<bool> HasNoDefaultPortAsync(Uri named, CancellationToken cancel) =>
         (await ResolveAsync(named, cancel)).Any(IsLocal)
         && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().All(one => one.Port != DefaultPort);

@@ -6,8 +6,8 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>The credential of <c>eos login</c>, in a file that only its user can read.</summary>
-/// <param name="Authority">The instance's own certificate authority, as PEM. Empty: it has none.</param>
+/// <summary>The credentials from <c>eos login</c>, stored in a file that only the user can read.</summary>
+/// <param name="Authority">The instance's own CA certificate as PEM, or empty if it has none.</param>
 internal sealed record SavedLogin(string Login, IReadOnlyList<Uri> Nodes, string Authority)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -26,14 +26,14 @@ internal sealed record SavedLogin(string Login, IReadOnlyList<Uri> Nodes, string
             "eos"
         );
 
-    /// <summary>A copy of the authority's certificate, for other programs.</summary>
+    /// <summary>The path of a copy of the CA certificate, for use by other programs.</summary>
     public static string AuthorityFile => Path.Combine(Folder, "ca.pem");
 
     public static bool Exists => File.Exists(LoginFile);
 
     private static string LoginFile => Path.Combine(Folder, "login");
 
-    /// <returns>Null: the user has not logged in.</returns>
+    /// <summary>Reads the saved login, or returns null if the user has not logged in.</summary>
     public static SavedLogin? Read()
     {
         if (!Exists)
@@ -60,9 +60,7 @@ internal sealed record SavedLogin(string Login, IReadOnlyList<Uri> Nodes, string
         }
     }
 
-    /// <summary>
-    /// The options of a connection that uses this login. A token that the user has given takes precedence.
-    /// </summary>
+    /// <summary>Returns connection options that use this login. A token given by the user takes precedence.</summary>
     public GlobalOptions ApplyTo(GlobalOptions options)
     {
         var urls = options.Urls.Count > 0 ? options.Urls : Nodes;

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>Addresses of storage that this program does not speak to.</summary>
+/// <summary>Rejects URLs whose scheme a command does not support.</summary>
 internal static class Schemes
 {
     private static readonly (string Scheme, string Advice)[] Foreign =
@@ -14,7 +14,7 @@ internal static class Schemes
         ("gsiftp:", "fetch it with a client of GridFTP, then cp the file"),
     ];
 
-    /// <summary>EOPNOTSUPP with what helps instead.</summary>
+    /// <summary>Throws EOPNOTSUPP, with a suggested alternative, if a URL has an unsupported scheme.</summary>
     public static void Refuse(string typed)
     {
         foreach (var (scheme, advice) in Foreign)
@@ -22,7 +22,7 @@ internal static class Schemes
                 throw new EosException(Errno.NotSupported, $"{typed}: {scheme[..^1]} is not spoken here; {advice}");
     }
 
-    /// <summary>EINVAL for a URL of XRootD where a plain path is expected.</summary>
+    /// <summary>Throws EINVAL if an XRootD URL is given where a plain path is expected.</summary>
     public static void RefuseRootUrl(string typed)
     {
         if (typed.Split("://", 2) is ["root" or "roots" or "xroot" or "xroots", _])

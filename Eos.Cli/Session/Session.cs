@@ -19,39 +19,37 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     public Terminal Terminal => terminal;
     public TextWriter Out => terminal.Out;
 
-    /// <summary>Whether the instance is asked for the names of its own users.</summary>
+    /// <summary>Whether the names of the instance's own accounts are requested from the server.</summary>
     public bool UsesAccounts { get; init; }
 
     public Names Names => field ??= UsesAccounts ? names.With(new AccountNames(this)) : names;
     public IClock Clock { get; init; } = SystemClock.Instance;
 
-    /// <summary>Of the line in hand.</summary>
+    /// <summary>The options of the current command line.</summary>
     public GlobalOptions Options { get; set; } = new();
 
-    /// <summary>
-    /// Of all lines of a shell: what was given at its start, and what `json`, `silent` and `role` have changed since.
-    /// </summary>
+    /// <summary>The shell's startup options, as changed by the json, silent and role commands.</summary>
     public GlobalOptions Standing { get; set; } = new();
 
-    /// <summary>Where relative paths of the namespace begin.</summary>
+    /// <summary>The working directory in the namespace.</summary>
     public string Directory { get; set; } = "/";
 
-    /// <summary>Where they began before the last `cd`.</summary>
+    /// <summary>The working directory before the last <c>cd</c>.</summary>
     public string PreviousDirectory { get; set; } = "/";
 
-    /// <summary>After each line it is told how long it took.</summary>
+    /// <summary>Whether the execution time is printed after each command.</summary>
     public bool ShowsTiming { get; set; }
 
-    /// <summary>`quit` was said: no more lines are read.</summary>
+    /// <summary>Whether <c>quit</c> was entered, so that no more lines are read.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>What was typed; null where nobody types.</summary>
+    /// <summary>The command history, or null if the session is not interactive.</summary>
     public History? History { get; set; }
 
-    /// <summary>The line that Ctrl-C ends; null: there is none, and it ends the program.</summary>
+    /// <summary>The source that Ctrl-C cancels to stop the running command. If null, Ctrl-C exits.</summary>
     public CancellationTokenSource? Line { get; set; }
 
-    /// <summary>The connection, in the name of whoever the line acts as.</summary>
+    /// <summary>The client, acting with the identity of the current command line. Connects on first use.</summary>
     public EosClient Client
     {
         get
@@ -71,13 +69,13 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
         }
     }
 
-    /// <summary>Progress is drawn only for somebody who can see it.</summary>
+    /// <summary>Whether progress is shown, which requires interactive, human-readable output.</summary>
     public bool ShowsProgress =>
         terminal.OutputIsTerminal && !Options.Batch && !Options.Silent && Options.Form == Form.Human;
 
     /// <summary>
-    /// What is meant by a path, or by the number of a file or directory. A slash at the end stays: what has one can't
-    /// be a file.
+    /// Resolves a typed path; file and directory ids are returned unchanged. A trailing slash is kept, because it
+    /// denotes a directory.
     /// </summary>
     public string Path(string typed)
     {
@@ -90,7 +88,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
         return typed.EndsWith('/') && path != "/" ? path + "/" : path;
     }
 
-    /// <summary>Ctrl-C: true if it ended a line, and the program goes on.</summary>
+    /// <summary>Handles Ctrl-C. Returns true if a command was cancelled and the program should continue.</summary>
     public bool Interrupt()
     {
         if (Line is not { IsCancellationRequested: false } line)
@@ -99,7 +97,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
         return true;
     }
 
-    /// <summary>Lets the connection go: the next command makes a new one.</summary>
+    /// <summary>Closes the connection. The next command opens a new one.</summary>
     public async Task DisconnectAsync()
     {
         if (_link is not { } link)

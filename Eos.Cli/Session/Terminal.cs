@@ -3,9 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>
-/// The three streams of a run and whether people sit at them. Text is buffered: whoever ends a command flushes.
-/// </summary>
+/// <summary>The standard streams of the CLI. Text output is buffered and must be flushed after each command.</summary>
 internal sealed class Terminal(
     TextWriter output,
     TextWriter error,
@@ -23,11 +21,12 @@ internal sealed class Terminal(
     public bool InputIsTerminal => inputIsTerminal;
 
     /// <summary>
-    /// The text goes to a program of EOS, which says itself what an exit code means and which version it has.
+    /// Whether the command runs on a node for a client of CERN's EOS, which prints the meaning of exit codes and its
+    /// version itself.
     /// </summary>
     public bool IsForProgram { get; init; }
 
-    /// <summary>For bytes: what was written as text before goes out first.</summary>
+    /// <summary>The binary output stream. Pending text is flushed before the stream is returned.</summary>
     public Stream RawOutput
     {
         get
@@ -39,19 +38,19 @@ internal sealed class Terminal(
 
     public Stream RawInput => rawInput;
 
-    /// <summary>Comes before any use of files of this machine: those of a node are not its callers'.</summary>
-    /// <exception cref="EosException">ENOTSUP</exception>
+    /// <summary>Must be called before using local files, because callers must not access a node's files.</summary>
+    /// <exception cref="EosException">ENOTSUP if the command runs on a node.</exception>
     public void RequireLocalFiles()
     {
         if (IsForProgram)
             throw new EosException(Errno.NotSupported, "a node uses no files of its machine for its callers");
     }
 
-    /// <summary>Writes exactly one line, whatever characters the names in the text have.</summary>
+    /// <summary>Writes an error as exactly one line, even if the text contains line breaks.</summary>
     public void WriteFailure(Errno why, string text) =>
         error.WriteLine(PlainText.OneLine(IsForProgram ? $"error: {text}" : Failure.Line(why, text)));
 
-    /// <summary>The streams of this process.</summary>
+    /// <summary>Creates a terminal for the standard streams of this process.</summary>
     public static Terminal OfThisProcess()
     {
         var stdout = Console.OpenStandardOutput();

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>Splits a typed line into words, with the quotes and backslashes that a shell user expects.</summary>
+/// <summary>Splits a command line into arguments, handling quotes and backslashes as a Unix shell does.</summary>
 internal static class ArgumentSplitter
 {
-    /// <summary>The words of <paramref name="line"/>; false with a reason when a quote is not closed.</summary>
+    /// <summary>Splits a line into arguments. Returns false, with an error message, for an unclosed quote.</summary>
     public static bool TrySplit(string line, out List<string> args, out string problem)
     {
         args = [];
@@ -48,9 +48,7 @@ internal static class ArgumentSplitter
         return quote == '\0';
     }
 
-    /// <summary>
-    /// Where the word that ends at the end of <paramref name="line"/> begins, and that word without its quoting.
-    /// </summary>
+    /// <summary>Returns the start index and the unquoted text of the last argument of a line.</summary>
     public static (int Start, string Argument) Last(string line)
     {
         var start = 0;
@@ -66,7 +64,7 @@ internal static class ArgumentSplitter
         return (start, TrySplit(raw, out var args, out _) && args.Count == 1 ? args[0] : raw);
     }
 
-    /// <summary>The word as it must be typed so that <see cref="TrySplit"/> gives it back.</summary>
+    /// <summary>Escapes an argument so that <see cref="TrySplit"/> returns it unchanged.</summary>
     public static string Quote(string arg)
     {
         var text = new StringBuilder();

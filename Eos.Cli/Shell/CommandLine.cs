@@ -6,16 +6,16 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>The tree of commands and how a run goes through it: parse, run, report. Exit codes are errnos.</summary>
+/// <summary>Builds the command tree, parses and runs commands, and reports errors. Exit codes are errnos.</summary>
 internal sealed class CommandLine
 {
-    /// <summary>Exit code of a command that was interrupted, as a shell has it.</summary>
+    /// <summary>The exit code of an interrupted command, by shell convention.</summary>
     public const int Interrupted = 130;
 
-    /// <summary>Exit code of a run that was terminated and did not end by itself.</summary>
+    /// <summary>The exit code of a process that was terminated before it finished.</summary>
     public const int Terminated = 143;
 
-    /// <summary>A word that begins with @ is a name, not a file of words.</summary>
+    /// <summary>Disables response files, so that an argument that starts with @ is an ordinary name.</summary>
     private static readonly ParserConfiguration Plain = new() { ResponseFileTokenReplacer = null };
 
     private readonly Session _session;
@@ -24,7 +24,8 @@ internal sealed class CommandLine
     private readonly HashSet<string> _names;
 
     /// <param name="firstArgument">
-    /// Of the only line that will run. If it names a command, no other is built: that saves a tenth of a short run.
+    /// If this names a command, no other command is built, which saves 10% of a short run. Pass it only if a single
+    /// line will run.
     /// </param>
     public CommandLine(Session session, string? firstArgument = null)
     {
@@ -33,12 +34,12 @@ internal sealed class CommandLine
             "eos",
             "Access and administer an Eos instance. Without a command, eos starts an interactive shell."
         );
-        _root.Options.Add(new HelpOption("--help", "-?")); // -h is an option of commands (sizes for people)
+        _root.Options.Add(new HelpOption("--help", "-?")); // Commands use -h for human-readable sizes.
         _globals.AddTo(_root);
         var only = Nouns.Named(firstArgument, session);
         foreach (var command in only is null ? Nouns.All(session) : [only])
             _root.Add(command);
-        if (only is null && !session.Terminal.IsForProgram) // they change the session of who types
+        if (only is null && !session.Terminal.IsForProgram) // These commands change an interactive session.
             foreach (var arg in ShellBuiltins.All(session, this))
                 _root.Add(arg);
         ArgumentTexts.Complete(_root);
@@ -46,16 +47,16 @@ internal sealed class CommandLine
         _root.SetAction((_, cancel) => new InteractiveShell(session, this).RunAsync(cancel));
     }
 
-    /// <summary>Words are taken as they are: nobody has typed them, with EOS's spellings or tokens in paths.</summary>
+    /// <summary>Whether arguments are used verbatim, without translating EOS syntax or tokens in paths.</summary>
     public bool IsExact { get; init; }
 
-    /// <summary>The tree of all commands.</summary>
+    /// <summary>The root of the command tree.</summary>
     public Command Root => _root;
 
     public IEnumerable<string> CommandNames =>
         _root.Subcommands.SelectMany(c => c.Aliases.Prepend(c.Name)).Order(StringComparer.Ordinal);
 
-    /// <summary>Names of the options and sub-commands that may follow the given command words.</summary>
+    /// <summary>Returns the names of the options and subcommands of a command.</summary>
     public IEnumerable<string> CandidatesAfter(string command) =>
         _root.Subcommands.FirstOrDefault(c => c.Name == command || c.Aliases.Contains(command)) is { } found
             ? found
@@ -64,7 +65,7 @@ internal sealed class CommandLine
                 .Order(StringComparer.Ordinal)
             : [];
 
-    /// <summary>What a line of words says, and what is wrong with it; null: nothing.</summary>
+    /// <summary>Parses arguments and returns the result with an error, which is null if they are valid.</summary>
     public (ParseResult Parsed, Refusal? Problem) Parse(IReadOnlyList<string> args, bool inShell)
     {
         var spelled = IsExact
@@ -77,8 +78,8 @@ internal sealed class CommandLine
     }
 
     /// <summary>
-    /// Runs one line of words. <paramref name="inShell"/>: the connection and the identity stand already, and no shell
-    /// starts in a shell.
+    /// Runs one command line. If <paramref name="inShell"/> is true, the existing connection and identity are used, and
+    /// no nested shell is started.
     /// </summary>
     public async Task<int> RunAsync(IReadOnlyList<string> args, bool inShell, CancellationToken cancel)
     {
@@ -118,7 +119,7 @@ internal sealed class CommandLine
         }
         catch (RoutedException) when (_session.Terminal.IsForProgram)
         {
-            throw; // it asks the other instance itself
+            throw; // The caller contacts the other instance itself.
         }
         catch (EosException failure)
         {
@@ -130,7 +131,7 @@ internal sealed class CommandLine
         }
         catch (IOException broken) when (broken.HResult == 32)
         {
-            return 0; // nobody reads our output any more: as with any Unix tool that is no error
+            return 0; // The reader closed the pipe (EPIPE). As in other Unix tools, this is not an error.
         }
         catch (Exception local) when (local is IOException or UnauthorizedAccessException)
         {

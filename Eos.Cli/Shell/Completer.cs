@@ -5,8 +5,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Shell;
 
 /// <summary>
-/// Completes the word before the cursor: commands, their options and sub-commands, paths of the namespace, for `cp`
-/// also local paths.
+/// Provides tab completion for commands, options, subcommands and namespace paths, and for local paths in <c>cp</c> and
+/// <c>sync</c>.
 /// </summary>
 internal sealed class Completer(
     Session session,
@@ -18,8 +18,8 @@ internal sealed class Completer(
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Where the word begins, and what it can become, spelled as it must be typed. Nothing within two seconds is no
-    /// choice.
+    /// Returns the start index of the last argument and its escaped completions. Remote lookups time out after two
+    /// seconds.
     /// </summary>
     public async Task<(int Start, IReadOnlyList<string> Choices)> CompleteAsync(string line, CancellationToken cancel)
     {
@@ -41,7 +41,7 @@ internal sealed class Completer(
         return (start, isLocal ? Local(arg) : await RemoteAsync(arg, cancel));
     }
 
-    /// <summary>The longest beginning that all choices share.</summary>
+    /// <summary>Returns the longest common prefix of the choices.</summary>
     public static string CommonStart(IReadOnlyList<string> choices)
     {
         if (choices.Count == 0)
@@ -52,7 +52,7 @@ internal sealed class Completer(
         return common.ToString();
     }
 
-    /// <summary>The choices in as many columns as fit, read downwards.</summary>
+    /// <summary>Arranges the choices from top to bottom in as many columns as fit the width.</summary>
     public static string InColumns(IReadOnlyList<string> choices, int width)
     {
         var shown = choices.Select(c => c[(c.TrimEnd(' ', '/').LastIndexOf('/') + 1)..].TrimEnd()).ToList();

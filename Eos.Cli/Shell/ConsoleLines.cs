@@ -1,6 +1,6 @@
 namespace Eos.Cli.Shell;
 
-/// <summary>Lines typed at a terminal, with editing, history, completion and search.</summary>
+/// <summary>Reads lines from a terminal, with editing, history, completion and search.</summary>
 internal sealed class ConsoleLines(Terminal terminal, History history, Completer completer) : ILineSource
 {
     private readonly LineBuffer _line = new();
@@ -72,9 +72,7 @@ internal sealed class ConsoleLines(Terminal terminal, History history, Completer
         Draw();
     }
 
-    /// <summary>
-    /// Looks backwards through the history while the person types; true when the line found is to be run at once.
-    /// </summary>
+    /// <summary>Runs an incremental reverse history search. Returns true if the match should run at once.</summary>
     private bool Search()
     {
         var sought = "";

@@ -2,16 +2,14 @@ using Eos.Cli.Commands;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>
-/// Spellings of EOS's command line that a standard parser does not know, put into those that it knows.
-/// </summary>
+/// <summary>Translates the nonstandard command-line syntax of CERN's EOS into syntax that the parser accepts.</summary>
 internal static class EosSpelling
 {
     /// <summary>
-    /// `eos -h` asks for help, `eos -v` for the version, `eos root://host ls` names the MGM, `eos vid set map -sss …`
-    /// has words with dashes.
+    /// Translates forms such as <c>eos -h</c> (help), <c>eos -v</c> (version), <c>eos root://host ls</c> (MGM address)
+    /// and <c>eos vid set map -sss …</c> (arguments with dashes).
     /// </summary>
-    /// <param name="isScript">Whether a word that stands for a command is a file of commands.</param>
+    /// <param name="isScript">Checks whether the argument in the command position names a script file.</param>
     public static IReadOnlyList<string> Translate(IReadOnlyList<string> line, Func<string, bool>? isScript = null)
     {
         var args = CommentFirst(line);
@@ -28,8 +26,8 @@ internal static class EosSpelling
     }
 
     /// <summary>
-    /// Where the command stands, behind the program's own options and their values; the number of words if there is
-    /// none.
+    /// Returns the index of the command after the global options and their values, or the argument count if there is no
+    /// command.
     /// </summary>
     public static int CommandAt(IReadOnlyList<string> args)
     {
@@ -41,7 +39,7 @@ internal static class EosSpelling
 
     private static bool IsMgm(string arg) => arg.StartsWith("root://", StringComparison.Ordinal);
 
-    /// <summary>How many words belong to an option of the program.</summary>
+    /// <summary>Returns the number of values that a global option takes.</summary>
     private static int ValuesOf(string option) =>
         option switch
         {
@@ -59,9 +57,7 @@ internal static class EosSpelling
             _ => option,
         };
 
-    /// <summary>
-    /// `ls /eos --comment why` is `--comment why ls /eos`. `config save` has such an option of its own.
-    /// </summary>
+    /// <summary>Moves <c>--comment TEXT</c> before the command, unless it belongs to <c>config save</c>.</summary>
     private static IReadOnlyList<string> CommentFirst(IReadOnlyList<string> args)
     {
         var at = args.ToList().IndexOf("--comment");
@@ -75,7 +71,8 @@ internal static class EosSpelling
     }
 
     /// <summary>
-    /// `file tag path -12` takes a place away and has no option -1; words of `vid set` look like options and are none.
+    /// Translates command arguments that look like options, as in <c>file tag path -12</c> (remove a location) and
+    /// <c>vid set</c>.
     /// </summary>
     private static IEnumerable<string> OfVerb(string[] args) =>
         args switch
@@ -113,7 +110,7 @@ internal static class EosSpelling
 
     private static bool IsLong(string arg) => arg.StartsWith("--", StringComparison.Ordinal);
 
-    /// <summary>`attr -r set …` is `attr set -r …`.</summary>
+    /// <summary>Rewrites <c>attr -r set …</c> as <c>attr set -r …</c>.</summary>
     private static string[] Behind(string[] args)
     {
         var options = args.Skip(1).TakeWhile(arg => arg.StartsWith('-')).ToArray();
@@ -121,7 +118,7 @@ internal static class EosSpelling
         return rest.Length == 0 ? args : [args[0], rest[0], .. options, .. rest[1..]];
     }
 
-    /// <summary>Options whose value may look like an option stand in one word with it.</summary>
+    /// <summary>Joins an option and its value into one argument if the value looks like an option.</summary>
     private static IEnumerable<string> Joined(string[] args, Func<string, string, string?> option)
     {
         for (var i = 0; i < args.Length; i++)
@@ -138,7 +135,7 @@ internal static class EosSpelling
         }
     }
 
-    /// <summary>Something like -12, which is no option.</summary>
+    /// <summary>Checks whether an argument is a negative number, such as -12, rather than an option.</summary>
     public static bool IsNumber(string arg) =>
         arg.Length > 1 && arg[0] == '-' && arg.AsSpan(1).IndexOfAnyExceptInRange('0', '9') < 0;
 }

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>The options before the command, and the environment variables that stand in for them.</summary>
+/// <summary>Defines the global options and reads them from the command line or the environment.</summary>
 internal sealed class GlobalArguments
 {
     private readonly Option<bool> _batch = new("--batch", "-b")
@@ -69,7 +69,7 @@ internal sealed class GlobalArguments
         HelpName = "file",
     };
 
-    /// <summary>Those that only the first line of a run can set.</summary>
+    /// <summary>The connection options, which have no effect inside a shell.</summary>
     public IEnumerable<Option> OfConnection => [_timeout, _key];
 
     public void AddTo(Command root)
@@ -95,7 +95,7 @@ internal sealed class GlobalArguments
     }
 
     /// <summary>
-    /// The options of one line. In a shell, what is not said again stays as it stands, and the connection cannot
+    /// Reads the options of one line. In a shell, omitted options keep their values, and the connection options cannot
     /// change.
     /// </summary>
     public GlobalOptions Read(ParseResult parsed, GlobalOptions standing, bool inShell)
@@ -134,7 +134,7 @@ internal sealed class GlobalArguments
             MayLeaveSockets = socket is null,
         };
 
-        // The credential goes only to the nodes that it is from.
+        // Send the saved credentials only to the nodes that they were issued for.
         var namesOther = (socket ?? key ?? Variable("EOS_SOCKET") ?? mgm) is not null && urls.Count == 0;
         return
             !namesOther
@@ -145,7 +145,7 @@ internal sealed class GlobalArguments
             : options;
     }
 
-    /// <summary>Adds the role of the line, or of the environment. The instance may be asked for its names.</summary>
+    /// <summary>Adds the role from the line or the environment. Resolving names may query the instance.</summary>
     public GlobalOptions WithRole(ParseResult parsed, GlobalOptions options, bool inShell, Names names)
     {
         var role = parsed.GetValue(_role);
@@ -161,7 +161,7 @@ internal sealed class GlobalArguments
         return options with { Claim = options.Claim with { RoleUid = named.RoleUid, RoleGid = gid } };
     }
 
-    /// <summary>A line of a shell runs on the shell's connection, so it must not name another instance.</summary>
+    /// <summary>Rejects a shell line that names another instance, because it uses the shell's connection.</summary>
     public async Task RequireSameInstanceAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
         if (parsed.GetValue(_socket) is { } socket && !session.Options.Sockets.Contains(socket))
@@ -170,15 +170,13 @@ internal sealed class GlobalArguments
             await RootUrl.RequireOwnAddressesAsync(session, GlobalOptions.ParseEndpoints(mgm), cancel);
     }
 
-    /// <summary>The form of output alone, which counts for a line that is wrong too.</summary>
+    /// <summary>Returns only the output format, which is also needed to report an invalid command line.</summary>
     public Form FormOf(ParseResult parsed, GlobalOptions standing) =>
         parsed.GetValue(_json) ? Form.Json
         : parsed.GetValue(_monitoring) ? Form.Monitoring
         : standing.Form;
 
-    /// <summary>
-    /// The caller: as it stands in a shell, else as the environment says, and over both what the line says.
-    /// </summary>
+    /// <summary>Returns the caller's identity from the shell or the environment, overridden by the line.</summary>
     private Claim ClaimOf(ParseResult parsed, Claim? standing)
     {
         var app = parsed.GetValue(_app) ?? standing?.App ?? Variable("EOSAPP") ?? "";

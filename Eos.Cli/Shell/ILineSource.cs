@@ -3,14 +3,14 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>Where the shell's lines come from: a person at a terminal, or a pipe.</summary>
+/// <summary>A source of input lines for the shell, such as a terminal or a pipe.</summary>
 internal interface ILineSource
 {
-    /// <summary>The next line; null at the end; an empty one when the person gave it up.</summary>
+    /// <summary>Returns the next line, null at the end of input, or an empty line if the user cancelled.</summary>
     Task<string?> ReadAsync(string prompt, CancellationToken cancel);
 }
 
-/// <summary>Lines of a file or pipe: no prompt, no editing.</summary>
+/// <summary>Reads lines from a file or pipe, without a prompt or editing.</summary>
 internal sealed class PipedLines(Stream input) : ILineSource
 {
     private readonly StreamReader _reader = new(input, new UTF8Encoding(false, throwOnInvalidBytes: true));

@@ -1,11 +1,11 @@
 namespace Eos.Cli.Shell;
 
 /// <summary>
-/// `eos` without a command: reads lines and runs them in one session, until `quit` or the end of the input.
+/// The shell of <c>eos</c> without a command. It runs lines in one session until <c>quit</c> or end of input.
 /// </summary>
 internal sealed class InteractiveShell(Session session, CommandLine commands)
 {
-    /// <summary>The exit code of the last command, as with any shell.</summary>
+    /// <summary>Runs the shell and returns the exit code of the last command.</summary>
     public async Task<int> RunAsync(CancellationToken cancel)
     {
         var isTyped = session.Terminal.InputIsTerminal && session.Terminal.OutputIsTerminal;

@@ -1,6 +1,6 @@
 namespace Eos.Cli.Shell;
 
-/// <summary>What the reader of keys has to do after a key.</summary>
+/// <summary>The action that the line reader must take after a key press.</summary>
 internal enum KeyOutcome
 {
     Edited = 0,
@@ -15,9 +15,7 @@ internal enum KeyOutcome
     Ignored = 9,
 }
 
-/// <summary>
-/// The line being typed: text, cursor and what was last cut. Knows the usual keys of a terminal line, and no terminal.
-/// </summary>
+/// <summary>The text, cursor and cut buffer of the line being edited, independent of any terminal.</summary>
 internal sealed class LineBuffer
 {
     private string _cut = "";
@@ -25,21 +23,21 @@ internal sealed class LineBuffer
     public string Text { get; private set; } = "";
     public int Cursor { get; private set; }
 
-    /// <summary>Replaces the whole line; the cursor goes behind it.</summary>
+    /// <summary>Replaces the whole line and moves the cursor to the end.</summary>
     public void Set(string text)
     {
         Text = text;
         Cursor = text.Length;
     }
 
-    /// <summary>Replaces what stands from <paramref name="start"/> to the cursor.</summary>
+    /// <summary>Replaces the text between <paramref name="start"/> and the cursor.</summary>
     public void ReplaceBeforeCursor(int start, string with)
     {
         Text = Text[..start] + with + Text[Cursor..];
         Cursor = start + with.Length;
     }
 
-    /// <summary>Takes one key; what it does to the line is done, the rest is the caller's.</summary>
+    /// <summary>Applies a key press to the line and returns the action that the caller must take.</summary>
     public KeyOutcome Press(ConsoleKeyInfo key)
     {
         if (key.Modifiers.HasFlag(ConsoleModifiers.Control))

@@ -2,16 +2,13 @@ using System.Text;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>
-/// Draws a line being typed, over one or more rows, with the few escape sequences that every terminal knows.
-/// </summary>
+/// <summary>Renders the input line on one or more rows, using only widely supported escape sequences.</summary>
 internal static class LineFrame
 {
     /// <summary>
-    /// The characters that replace what was drawn before by <paramref name="prompt"/> and <paramref name="text"/>, with
-    /// the cursor where it belongs.
+    /// Returns the output that redraws <paramref name="prompt"/> and <paramref name="text"/> and positions the cursor.
     /// </summary>
-    /// <param name="row">In: the row of the old cursor, counted from the prompt's. Out: the row of the new one.</param>
+    /// <param name="row">The cursor's row relative to the prompt, updated to the new row.</param>
     public static string Draw(string prompt, string text, int cursor, int width, ref int row)
     {
         width = Math.Max(width, 2);
@@ -21,7 +18,7 @@ internal static class LineFrame
         drawn.Append("\r\e[J").Append(prompt).Append(text);
         var end = prompt.Length + text.Length;
         if (end > 0 && end % width == 0)
-            drawn.Append(" \r\e[K"); // leave the last column now, or the terminal wraps when it likes
+            drawn.Append(" \r\e[K"); // Force the wrap now, because terminals differ in when they wrap.
         var at = prompt.Length + cursor;
         var up = end / width - at / width;
         if (up > 0)

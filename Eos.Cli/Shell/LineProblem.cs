@@ -5,12 +5,12 @@ using Eos.Cli.Render;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>What is wrong with a line, in words of its own: those of the parser name types of the language.</summary>
+/// <summary>Produces user-friendly syntax errors, because the parser's own messages mention .NET types.</summary>
 internal static class LineProblem
 {
     /// <summary>
-    /// Null if nothing is. The parser takes an option that it does not know for a path, and complains about the path
-    /// that follows: here the option is the error, unless it stands behind `--`.
+    /// Returns the syntax error of a line, or null. The parser treats an unknown option as a path and rejects the next
+    /// argument, so this method reports the option instead, unless it follows <c>--</c>.
     /// </summary>
     public static string? Find(ParseResult parsed, IReadOnlyList<string> args)
     {
@@ -66,7 +66,7 @@ internal static class LineProblem
 
     private static string NameOf(OptionResult option) => option.IdentifierToken?.Value ?? option.Option.Name;
 
-    /// <summary>`file drop`; of the program itself its name.</summary>
+    /// <summary>Returns the full command name, such as <c>file drop</c>, or <c>eos</c> for the root command.</summary>
     private static string Verb(CommandResult result)
     {
         var names = new List<string>();

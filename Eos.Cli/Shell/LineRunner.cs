@@ -2,13 +2,13 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>Runs lines in one session, typed, piped or out of a file, each as a command line of its own.</summary>
+/// <summary>Runs lines from a terminal, pipe or file as separate commands in one session.</summary>
 internal sealed class LineRunner(Session session, CommandLine commands)
 {
-    /// <summary>Told of each line before it is run.</summary>
+    /// <summary>A callback that receives each line before the line runs.</summary>
     public Action<string> Heard { get; init; } = _ => { };
 
-    /// <summary>Until `quit`, the end, or with `--stop-on-error` a failure; the last exit code.</summary>
+    /// <summary>Runs until quit, end of input or a failure with --stop-on-error. Returns the last exit code.</summary>
     public async Task<int> RunAsync(ILineSource lines, Func<string> prompt, CancellationToken cancel)
     {
         var code = 0;
@@ -24,7 +24,7 @@ internal sealed class LineRunner(Session session, CommandLine commands)
         return code;
     }
 
-    /// <summary>Runs one line and gives its exit code. An empty line or a comment changes nothing.</summary>
+    /// <summary>Runs one line and returns its exit code. Empty lines and comments keep the previous code.</summary>
     private async Task<int> RunLineAsync(string line, int last, CancellationToken cancel)
     {
         if (!ArgumentSplitter.TrySplit(line, out var args, out var problem))
@@ -38,7 +38,7 @@ internal sealed class LineRunner(Session session, CommandLine commands)
         }
         using var one = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var outer = session.Line;
-        session.Line = one; // Ctrl-C ends the command, not the shell
+        session.Line = one; // Ctrl-C cancels the command, not the shell.
         try
         {
             return await commands.RunAsync(args, inShell: true, one.Token);

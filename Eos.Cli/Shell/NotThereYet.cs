@@ -3,7 +3,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Shell;
 
 /// <summary>
-/// Commands of EOS that this program does not have yet: whoever types one is told so, and what does something like it.
+/// Recognizes commands of CERN's EOS that are not implemented, and suggests an alternative where one exists.
 /// </summary>
 internal static class NotThereYet
 {
@@ -26,7 +26,7 @@ internal static class NotThereYet
         ["tui"] = "'console' shows the instance in a browser, and 'top' its users",
     };
 
-    /// <summary>ENOTSUP if the line calls for one of them; null: it does not.</summary>
+    /// <summary>Returns ENOTSUP if the arguments name an unimplemented command, otherwise null.</summary>
     public static Refusal? Find(IReadOnlyList<string> args)
     {
         var at = EosSpelling.CommandAt(args);

@@ -4,17 +4,17 @@ using Eos.Kernel;
 namespace Eos.Cli.Shell;
 
 /// <summary>
-/// A token that stands in a path: `/eos/dev/f?authz=zteos64:…`, also among other keys, or as the path itself
-/// (`zteos64:…`, `/zteos64:…`, `root://host//zteos64:…`), which then means the first path of the token. It counts for
-/// the command in place of EOSAUTHZ.
+/// Extracts a token from a path argument; the token overrides EOSAUTHZ for that command. It is either a query parameter
+/// (<c>/eos/dev/f?authz=zteos64:…</c>) or the path itself (<c>zteos64:…</c>, <c>/zteos64:…</c>,
+/// <c>root://host//zteos64:…</c>), which then means the first path in the token.
 /// </summary>
 internal static class PathToken
 {
     private const string Key = "authz=" + SignedToken.Prefix;
 
     /// <summary>
-    /// The words without it; the token is null if there is none. EINVAL: there are two, or one that can't be read
-    /// stands for a path.
+    /// Returns the arguments without the token, and the token or null. Throws EINVAL if there are two different tokens,
+    /// or if a token that is used as a path cannot be decoded.
     /// </summary>
     public static (IReadOnlyList<string> Arguments, string? Token) Take(IReadOnlyList<string> args)
     {
@@ -39,7 +39,7 @@ internal static class PathToken
         return (plain, token);
     }
 
-    /// <summary>Whether a token stands for the path. <see cref="Take"/> drops the address before it.</summary>
+    /// <summary>Checks whether a token is used as the path. <see cref="Take"/> drops the URL's address.</summary>
     public static bool StandsForPath(string arg) => Whole(arg) is not null;
 
     private static (string Path, string? Token) Split(string arg)

@@ -4,10 +4,10 @@ using EntryKind = Eos.Gateway.GatewayProtocol.EntryKind;
 
 namespace Eos.Cli.Shell;
 
-/// <summary>Commands that are about the shell itself: where it is, how it prints, as whom it acts.</summary>
+/// <summary>The built-in commands that control the shell, such as its directory, output format and role.</summary>
 internal static class ShellBuiltins
 {
-    /// <summary>Files of commands may call others so deep.</summary>
+    /// <summary>The max nesting depth of scripts.</summary>
     private const int DeepestScript = 16;
 
     private static int _depth;
@@ -40,7 +40,7 @@ internal static class ShellBuiltins
             Source(session, commands),
         ];
 
-    /// <summary>A directory as the prompt has it: with a slash at its end.</summary>
+    /// <summary>Adds a trailing slash to a directory, as shown in the prompt.</summary>
     public static string Shown(string directory) => directory.EndsWith('/') ? directory : directory + "/";
 
     private static Command ChangeDirectory(Session session)

@@ -1,16 +1,15 @@
 namespace Eos.Cli.Shell;
 
 /// <summary>
-/// The directory of the namespace in which a run begins: that in which the last one ended, where EOS_PWD_FILE names a
-/// file to keep it in.
+/// Keeps the working directory in the namespace between invocations, in the file that EOS_PWD_FILE names.
 /// </summary>
 internal static class WorkingDirectory
 {
-    /// <summary>Null: it is not kept.</summary>
+    /// <summary>The file that stores the working directory, or null if the directory is not saved.</summary>
     public static string? File =>
         Environment.GetEnvironmentVariable("EOS_PWD_FILE") is { Length: > 0 } file ? file : null;
 
-    /// <summary>The root where there is no file, or one that says no path.</summary>
+    /// <summary>Returns the saved directory, or the root if the file is missing or has no absolute path.</summary>
     public static string Load(string? file)
     {
         try

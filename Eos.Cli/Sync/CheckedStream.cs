@@ -4,9 +4,9 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>The bytes of a file at another server. It fails before its end if they are too few, or wrong.</summary>
-/// <param name="read">Reads from an offset.</param>
-/// <param name="close">Is called once.</param>
+/// <summary>Reads a file from another server, and fails before the end if the data is short or corrupt.</summary>
+/// <param name="read">Reads data at an offset.</param>
+/// <param name="close">Closes the remote file. It is called once.</param>
 internal sealed class CheckedStream(
     string path,
     long length,
@@ -20,10 +20,10 @@ internal sealed class CheckedStream(
 
     public ImmutableSortedDictionary<string, string> Attributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
-    /// <summary>What the server says of the bytes.</summary>
+    /// <summary>The checksum that the server reported.</summary>
     public Checksum Expected { get; init; } = Checksum.None;
 
-    /// <summary>Comes before the last bytes are returned, and may throw.</summary>
+    /// <summary>A callback that runs before the last bytes are returned. It may throw to fail the read.</summary>
     public Func<Task> BeforeEnd { get; init; } = () => Task.CompletedTask;
 
     public override bool CanRead => true;
@@ -82,7 +82,7 @@ internal sealed class CheckedStream(
     }
 }
 
-/// <summary>The owner and the modes of what comes from a source that has none.</summary>
+/// <summary>Creates entries with a default owner and mode, for sources that have neither.</summary>
 internal sealed record BareEntries(Api.Owner Owner, bool ArePublic)
 {
     public SyncEntry Directory(string name) =>

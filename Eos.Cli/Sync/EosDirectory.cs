@@ -7,12 +7,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>A directory of the instance, as the source or the target of a sync.</summary>
-/// <param name="self">Null: it is the directory above the tree.</param>
+/// <summary>A directory in Eos, used as the source or target of a sync.</summary>
+/// <param name="self">The directory's own entry, or null for the parent of the synced tree.</param>
 internal sealed class EosDirectory(EosClient client, string path, Owner? creator, SyncEntry? self = null)
     : ISyncDirectory
 {
-    /// <summary>Attributes that would act in the instance are stored behind this, in place of `user.`.</summary>
+    /// <summary>The prefix that replaces <c>user.</c> in attributes that would otherwise take effect in Eos.</summary>
     private const string Imported = "user.imported.";
 
     private const uint Bits = 0x3ff,
@@ -66,9 +66,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         throw new EosException(Errno.TryAgain, $"{PathOf(file.Name)}: has changed while it was copied");
     }
 
-    /// <summary>
-    /// A directory with the rules of EOS keeps them, with its owner and mode.
-    /// </summary>
+    /// <summary>Returns the properties to store. A directory with EOS permissions keeps its owner and mode.</summary>
     public SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing) =>
         wanted.Kind switch
         {
@@ -101,7 +99,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var at = PathOf(file.Name);
-        if (!EntryRoles.OfName(file.Name).IsListed()) // An upload would accept some of these, and hide the file.
+        if (!EntryRoles.OfName(file.Name).IsListed()) // An upload would accept some reserved names and hide the file.
             throw new EosException(Errno.Invalid, $"{at}: left out, because its name is reserved");
 
         var ofObject = (bytes as IObjectStream)?.Attributes ?? NoOptions;
@@ -135,7 +133,8 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             when (failure is TransferFault or EosException { Why: Errno.TryAgain or Errno.InputOutput or Errno.NoSpace }
             )
         {
-            await client.PutAsync(at, new MemoryStream(all), options, cancel: cancel); // it tries other data servers
+            // This call tries other data servers.
+            await client.PutAsync(at, new MemoryStream(all), options, cancel: cancel);
         }
     }
 
@@ -196,7 +195,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             ? client.AskAsync<Done>(head => new RemoveDirectory(head, PathOf(entry.Name)) { IsRecycled = true }, cancel)
             : client.RemoveAsync(PathOf(entry.Name), cancel: cancel);
 
-    /// <summary>Each change is durable when it is answered.</summary>
+    /// <summary>Does nothing, because each change is durable once it is acknowledged.</summary>
     public void Flush() { }
 
     public void Dispose() { }
@@ -286,7 +285,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     private static bool GrantsRead(string rule) =>
         rule.Split(':')[^1].Replace("!r", "", StringComparison.Ordinal).Contains('r', StringComparison.Ordinal);
 
-    /// <summary>Outside the instance, only modes and POSIX ACLs count.</summary>
+    /// <summary>Returns why a copy outside Eos, where only modes and POSIX ACLs apply, would be less private.</summary>
     private string? FindWideningOutside(SyncEntry entry, ImmutableSortedDictionary<string, string> stored, bool isPosix)
     {
         if (
@@ -297,7 +296,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         )
             return "its ACL denies access";
 
-        // Whoever may enter a local directory can read its files by their modes.
+        // Any user who can enter a local directory can read its files as their modes allow.
         var entering = (self?.Mode ?? 0) << 2;
         return
             !isPosix

@@ -3,62 +3,61 @@ using Eos.Api;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>An open directory of a source. No call follows a symbolic link, and each fails with an errno.</summary>
+/// <summary>An open source directory of a sync. Methods never follow symbolic links, and fail with an errno.</summary>
 internal interface ISyncSource : IDisposable
 {
     string PathOf(string name);
 
-    /// <summary>All entries, or a failure.</summary>
+    /// <summary>Returns all entries. Throws rather than returning a partial list.</summary>
     Task<List<SyncEntry>> ListAsync(CancellationToken cancel);
 
-    /// <returns>Null: the name does not exist.</returns>
+    /// <summary>Returns the entry with the given name, or null if it does not exist.</summary>
     Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel);
 
     ISyncSource Open(SyncEntry directory);
 
-    /// <summary>The stream fails before its end unless its bytes are those of that entry.</summary>
+    /// <summary>Opens a file. The stream fails before its end if the data does not match the given entry.</summary>
     Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel);
 }
 
-/// <summary>The bytes of an S3 object, and the attributes that its listing does not show.</summary>
+/// <summary>The data stream of an S3 object, with the attributes that a listing does not include.</summary>
 internal interface IObjectStream
 {
     ImmutableSortedDictionary<string, string> Attributes { get; }
 }
 
-/// <summary>An open directory that can also be a target.</summary>
+/// <summary>An open directory that can be the source or the target of a sync.</summary>
 internal interface ISyncDirectory : ISyncSource
 {
-    /// <summary>Who owns what is created; null: any owner can be set.</summary>
+    /// <summary>The owner of all created entries, or null if any owner can be set.</summary>
     Owner? Creator { get; }
 
     ISyncSource ISyncSource.Open(SyncEntry directory) => Open(directory);
 
     new ISyncDirectory Open(SyncEntry directory);
 
-    /// <summary>What it keeps of an entry's properties.</summary>
-    /// <param name="existing">Null: the entry is new.</param>
+    /// <summary>Returns the properties that this target would store for an entry.</summary>
+    /// <param name="existing">The current entry in the target, or null if the entry is new.</param>
     SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing);
 
-    /// <summary>Why a file would be open to more users in it, or a directory's contents would be.</summary>
-    /// <returns>Null: they would not.</returns>
+    /// <summary>Returns why a copy of the entry in this directory would be open to more users, or null.</summary>
     string? FindWidening(SyncEntry entry) => null;
 
-    /// <summary>The file appears whole and with its properties, in place of any other.</summary>
+    /// <summary>Writes a file atomically with its properties, replacing any existing file.</summary>
     Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel);
 
-    /// <summary>Creates what has no bytes, without its properties. Only its creator can enter a directory.</summary>
+    /// <summary>Creates a non-regular file without its properties. A directory is private to its creator.</summary>
     Task CreateAsync(SyncEntry entry, CancellationToken cancel);
 
-    /// <param name="first">From <see cref="PathOf"/>.</param>
+    /// <param name="first">The path of the existing file, as returned by <see cref="PathOf"/>.</param>
     Task LinkAsync(string name, string first, CancellationToken cancel);
 
-    /// <summary>Sets the properties that differ.</summary>
+    /// <summary>Updates the properties that differ between the wanted and the existing entry.</summary>
     Task SetAsync(SyncEntry wanted, SyncEntry existing, CancellationToken cancel);
 
-    /// <summary>A directory must be empty.</summary>
+    /// <summary>Removes an entry. A directory must be empty.</summary>
     Task RemoveAsync(SyncEntry entry, CancellationToken cancel);
 
-    /// <summary>Makes the changes of its names durable.</summary>
+    /// <summary>Makes the changes to the directory's entries durable.</summary>
     void Flush();
 }

@@ -8,16 +8,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>
-/// A directory of this machine, as the source or the target of a sync. Names are looked up by its descriptor.
-/// </summary>
+/// <summary>A local source or target directory of a sync. Names are resolved relative to its descriptor.</summary>
 internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : ISyncDirectory
 {
     private volatile bool _hasChanged;
 
     public Owner? Creator => LocalPath.Creator is { Uid: not 0 } user ? user : null;
 
-    /// <summary>It follows symbolic links.</summary>
+    /// <summary>Opens a directory by path, following symbolic links.</summary>
     public static LocalDirectory Open(string path) => new(LocalPath.Of(path).Child(".").OpenDirectory(), path);
 
     public string PathOf(string name) => name is "" or "." ? path : $"{path.TrimEnd('/')}/{name}";
@@ -60,9 +58,7 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
 
     public SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing) => wanted;
 
-    /// <summary>
-    /// The temporary name follows from the file's, so the next run replaces what a killed one has left.
-    /// </summary>
+    /// <summary>Writes via a temporary name derived from the file's, so a rerun replaces any leftover.</summary>
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var temporary =
@@ -99,7 +95,7 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
         foreach (var key in existing.Attributes.Keys.Except(wanted.Attributes.Keys))
             at.RemoveAttribute(NameOf(key));
 
-        // The ACLs come last, because they can take the right to change other attributes.
+        // Set the ACLs last, because they can revoke the permission to change other attributes.
         foreach (
             var (key, value) in wanted.Attributes.Except(existing.Attributes).OrderBy(one => PosixAcl.IsKey(one.Key))
         )
@@ -136,7 +132,7 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
         return Task.CompletedTask;
     }
 
-    /// <returns>Null: it is gone.</returns>
+    /// <summary>Returns the entry with its attributes, or null if it no longer exists.</summary>
     private SyncEntry? Describe(string name)
     {
         var at = At(name);

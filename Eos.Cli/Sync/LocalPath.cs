@@ -8,11 +8,11 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Cli.Sync;
 
 /// <summary>
-/// The calls of 64-bit Linux for a path of any bytes. None follows a symbolic link at its end, and each fails with an
-/// <see cref="EosException"/>.
+/// Wraps the 64-bit Linux system calls for a path of arbitrary bytes. The methods do not follow a final symbolic link,
+/// and fail with an <see cref="EosException"/>.
 /// </summary>
-/// <param name="bytes">They end with a zero.</param>
-/// <param name="text">The path for errors.</param>
+/// <param name="bytes">The NUL-terminated path.</param>
+/// <param name="text">The path to show in error messages.</param>
 internal readonly partial struct LocalPath(byte[] bytes, string text)
 {
     private const int Here = -100,
@@ -46,7 +46,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
 
     public SafeFileHandle OpenDirectory() => Open(OnlyPath | OnlyDirectory);
 
-    /// <summary>It does not wait if the file has become a pipe.</summary>
+    /// <summary>Opens the file for reading, without blocking if it has been replaced by a pipe.</summary>
     public SafeFileHandle OpenToRead() => Open(NoBlocking);
 
     public SafeFileHandle CreateFile() => Open(NewForWriting);
@@ -63,7 +63,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         return names.FindAll(name => name is not ("." or ".."));
     }
 
-    /// <returns>By `struct statx`, without attributes and target. Null: it does not exist.</returns>
+    /// <summary>Returns the statx data, without attributes or link target, or null if the path is missing.</summary>
     public SyncEntry? Describe(string name, bool follows = false)
     {
         const uint basicFields = 0x7ff;
@@ -140,7 +140,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         Check(utimensat(Here, bytes, [0, omitted, time.Seconds, time.NanosecondOfSecond], OfLinkItself));
     }
 
-    /// <summary>What is no regular file.</summary>
+    /// <summary>Creates a directory, symbolic link or special file.</summary>
     public void Create(SyncEntry entry) =>
         Check(
             entry.Kind switch
@@ -151,7 +151,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
             }
         );
 
-    /// <summary>Makes all changes of a directory's filesystem durable.</summary>
+    /// <summary>Makes all changes to the file system that contains this directory durable.</summary>
     public void SyncFilesystem()
     {
         using var directory = Open(OnlyDirectory);

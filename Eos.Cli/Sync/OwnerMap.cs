@@ -4,10 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>The ids that users and groups of a source have in the target. Others keep their number.</summary>
+/// <summary>Maps the user and group ids of a source to those of the target. Unmapped ids stay the same.</summary>
 internal sealed class OwnerMap(Dictionary<(char Tag, uint Id), uint> ids)
 {
-    /// <param name="lines">`user FROM TO` or `group FROM TO`, with comments behind `#`.</param>
+    /// <param name="lines">The lines <c>user FROM TO</c> or <c>group FROM TO</c>; # starts a comment.</param>
     public static OwnerMap Parse(IEnumerable<string> lines)
     {
         var ids = new Dictionary<(char, uint), uint>();

@@ -10,20 +10,20 @@ using ObjectAttributes = Eos.Api.ObjectAttributes;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>The keys of a bucket that begin with a prefix, as the source of a sync.</summary>
-/// <param name="prefix">Empty, or with a slash at its end.</param>
+/// <summary>A sync source that presents the keys under a prefix of an S3 bucket as a directory.</summary>
+/// <param name="prefix">The key prefix, which is empty or ends with a slash.</param>
 internal sealed class S3Directory(AmazonS3Client client, string bucket, string prefix, BareEntries bare) : ISyncSource
 {
     public const string Scheme = "s3://";
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The ETags of the listing, which each download must match.</summary>
+    /// <summary>The ETags from the listing, which each download must match.</summary>
     private readonly ConcurrentDictionary<string, string> _tags = [];
 
     private bool OwnsClient { get; init; }
 
-    /// <summary>The prefix is its entry with the empty name. No metadata service is asked for credentials.</summary>
+    /// <summary>Opens a URL as the entry with the empty name. Credentials never come from a metadata service.</summary>
     public static S3Directory Connect(string url, string? endpoint, BareEntries bare)
     {
         endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
@@ -202,7 +202,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
         return attributes;
     }
 
-    /// <returns>Null: a file or directory can have the name.</returns>
+    /// <summary>Returns a failed entry if the name cannot be used for a file or directory, otherwise null.</summary>
     private SyncEntry? Refuse(string name, bool isTaken) =>
         isTaken || name is "" or "." or ".." || name.Contains('\0', StringComparison.Ordinal)
             ? BareEntries.Failed(

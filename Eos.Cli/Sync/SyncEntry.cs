@@ -5,45 +5,45 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>An entry of a directory, as any source and target describe it.</summary>
-/// <param name="Mode">The permission bits, with the sticky and set-ID bits.</param>
+/// <summary>A directory entry in the form that all sync sources and targets share.</summary>
+/// <param name="Mode">The permission bits, including the sticky and set-ID bits.</param>
 internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instant Modified, uint Mode, Owner Owner)
 {
     public const uint Permissions = 0xfff;
 
-    /// <summary>Of a symbolic link.</summary>
+    /// <summary>The target of a symbolic link.</summary>
     public string Target { get; init; } = "";
 
-    /// <summary>Of a device.</summary>
+    /// <summary>The device number of a device file.</summary>
     public uint Device { get; init; }
 
-    /// <summary>The same for all names of a file with hard links; null: it has one name.</summary>
+    /// <summary>The id shared by all hard links to a file, or null if the file has only one name.</summary>
     public (ulong Device, ulong Inode)? Shared { get; init; }
 
-    /// <summary>`user.*` and whole POSIX ACLs, by the keys and values that Eos stores.</summary>
+    /// <summary>The <c>user.*</c> attributes and complete POSIX ACLs, in the format that Eos stores.</summary>
     public ImmutableSortedDictionary<string, string> Attributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
-    /// <summary>What Eos knows of its bytes.</summary>
+    /// <summary>The checksum that Eos has recorded for the file, if any.</summary>
     public Checksum Checksum { get; init; } = Checksum.None;
 
-    /// <summary>False: it lies in Eos, where the rules of directories decide instead of its mode.</summary>
+    /// <summary>Whether the entry's own mode controls access. False if EOS directory permissions apply.</summary>
     public bool HasPosixRules { get; init; } = true;
 
-    /// <summary>Its source knows no owners and modes, so those that it has in the target stay.</summary>
+    /// <summary>Whether the source has no owners or modes, so that existing target entries keep theirs.</summary>
     public bool IsBare { get; init; }
 
-    /// <summary>Why a copy would be open to more users; null: it would not.</summary>
+    /// <summary>The reason why a copy would be accessible to more users, or null if it would not.</summary>
     public string? Widening { get; init; }
 
-    /// <summary>Of a directory in Eos: its EOS ACL lets others than its owner read.</summary>
+    /// <summary>Whether the EOS ACL of a directory grants read access to users other than the owner.</summary>
     public bool HasOtherReaders { get; init; }
 
-    /// <summary>Why it could not be described; null: it was.</summary>
+    /// <summary>The error that prevented reading the entry's metadata, or null.</summary>
     public EosException? Failure { get; init; }
 
     public bool HasAttributesOf(SyncEntry other) => Attributes.SequenceEqual(other.Attributes);
 
-    /// <summary>With other permission bits, which its ACL repeats.</summary>
+    /// <summary>Returns a copy with a new mode and with the ACL updated to match.</summary>
     public SyncEntry WithMode(uint mode) =>
         this with
         {

@@ -3,8 +3,8 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>Counts what a sync does, and shows its changes, failures and progress. Safe for concurrent use.</summary>
-/// <param name="listsChanges">Each change gets a line.</param>
+/// <summary>Counts and prints the changes, failures and progress of a sync. Safe for concurrent use.</summary>
+/// <param name="listsChanges">Whether to print a line for each change.</param>
 internal sealed class SyncReport(Session session, bool listsChanges) : IDisposable
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
@@ -17,7 +17,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
     private long _failures;
     private long _shownAt;
 
-    /// <summary>Of the first failure.</summary>
+    /// <summary>The errno of the first failure.</summary>
     public Errno Why { get; private set; }
 
     public bool HasChanges => _counts.Sum() > Count(SyncAction.None);

@@ -12,13 +12,13 @@ internal enum SyncAction
     Remove,
 }
 
-/// <summary>What a target needs to become like its source.</summary>
+/// <summary>Decides which action makes a target entry match its source.</summary>
 internal static class SyncRule
 {
     private const uint GroupBits = 0x38,
         OtherBits = 0x7;
 
-    /// <param name="hasSameBytes">Null: files are equal by size and modification time.</param>
+    /// <param name="hasSameBytes">Whether the contents are equal, or null to compare by size and mtime.</param>
     public static SyncAction Compare(SyncEntry wanted, SyncEntry? existing, bool? hasSameBytes = null)
     {
         if (existing is null)
@@ -44,8 +44,8 @@ internal static class SyncRule
             : SyncAction.Update;
     }
 
-    /// <summary>The entry for a user who cannot choose owners. Another group gets no more than all others.</summary>
-    /// <param name="owner">The owner that it has in the target, or will have.</param>
+    /// <summary>Adapts an entry for a user who cannot set owners. A changed group gets no more than "other".</summary>
+    /// <param name="owner">The current or future owner in the target.</param>
     public static SyncEntry ForOwner(SyncEntry entry, Owner owner, bool widens)
     {
         var mode = entry.Mode;

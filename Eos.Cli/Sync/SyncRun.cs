@@ -6,8 +6,8 @@ using Eos.Layouts;
 namespace Eos.Cli.Sync;
 
 /// <summary>
-/// Makes a tree like another, directory by directory. It keeps no state, so to resume is to run it again. A failure
-/// stops only its entry.
+/// Synchronizes a target tree with a source tree, one directory at a time. No state is saved, so a sync is resumed by
+/// running it again. A failure affects only its own entry.
 /// </summary>
 internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposable
 {
@@ -19,13 +19,13 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
 
     private readonly SemaphoreSlim _jobs = new(options.Jobs);
 
-    /// <summary>Small files travel in batches, which more of them fill better.</summary>
+    /// <summary>The slots for small files. The limit is higher so that the batches they are sent in fill up.</summary>
     private readonly SemaphoreSlim _smallJobs = new(SmallPerJob * options.Jobs);
 
-    /// <summary>Directories that may be walked beside their siblings.</summary>
+    /// <summary>Limits the number of directories that are traversed in parallel.</summary>
     private readonly SemaphoreSlim _walks = new(Math.Max(1, options.Jobs / 4));
 
-    /// <summary>The first name in the target of each file with hard links. Null: it has failed.</summary>
+    /// <summary>The first target name of each hard-linked file. A null result means that the copy failed.</summary>
     private readonly ConcurrentDictionary<(ulong, ulong), Task<FirstName?>> _firstNames = [];
 
     public async Task RunAsync(
@@ -157,7 +157,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             report.Note(action, pair.Path, 0);
     }
 
-    /// <returns>Null: a dry run has not created it.</returns>
+    /// <summary>Returns the target directory, creating it if needed, or null if a dry run did not create it.</summary>
     private async Task<SyncEntry?> PrepareAsync(Pair pair, CancellationToken cancel)
     {
         if (pair.Existing is not null)
@@ -169,7 +169,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         return options.IsDryRun ? null : await DescribeAsync(pair, cancel);
     }
 
-    /// <summary>Lets an ordinary user change the names in a directory whose mode forbids it.</summary>
+    /// <summary>Grants the owner full access to a directory, so that a non-root user can change its entries.</summary>
     private Task UnlockAsync(ISyncDirectory? parent, SyncEntry? directory, CancellationToken cancel) =>
         parent?.Creator is null || directory is null || (directory.Mode & OwnerBits) == OwnerBits || options.IsDryRun
             ? Task.CompletedTask
@@ -227,7 +227,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             await using var bytes = isFile ? await pair.Source.ReadAsync(pair.Entry!, cancel) : null;
 
             await pair.Unlock.Value;
-            // A write through a link would change other names too.
+            // Remove the old entry first, because writing through a link would also change other names.
             if (pair.Existing is { } old && !(isFile && old is { Kind: LocalKind.File, Shared: null }))
                 await pair.Target!.RemoveAsync(old, cancel);
             await (
@@ -281,8 +281,8 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             await SyncFileAsync(pair, cancel);
     }
 
-    /// <summary>The old entry is removed only if nothing but its name is in the way.</summary>
-    /// <returns>False: the target has no hard links there, as in a bucket with versions.</returns>
+    /// <summary>Creates a hard link. The existing entry is removed only if the link fails with EEXIST.</summary>
+    /// <returns>False if the target does not support hard links, as in a versioned bucket.</returns>
     private static async Task<bool> TryLinkAsync(Pair pair, string first, CancellationToken cancel)
     {
         await pair.Unlock.Value;
@@ -303,7 +303,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         return true;
     }
 
-    /// <returns>Null: times decide.</returns>
+    /// <summary>Compares two files by checksum. Returns null if modification times should be used instead.</summary>
     private async Task<bool?> CompareBytesAsync(Pair pair, CancellationToken cancel)
     {
         if (
@@ -326,7 +326,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         return summing.Finish() == known;
     }
 
-    /// <summary>Sets the properties of what was created, or was changed by its entries.</summary>
+    /// <summary>Sets the properties of a new entry, or of a directory whose entries have changed.</summary>
     private async Task FinishAsync(Pair pair, CancellationToken cancel)
     {
         var existing = await DescribeAsync(pair, cancel);
@@ -337,7 +337,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         await pair.Target!.DescribeAsync(pair.Name, cancel)
         ?? throw new EosException(Errno.NoEntry, $"{pair.Path}: was removed meanwhile");
 
-    /// <returns>False: a directory stays, because it holds hidden entries such as earlier S3 versions.</returns>
+    /// <summary>Removes a tree. Returns false if hidden entries, such as old S3 versions, keep a directory.</summary>
     private async Task<bool> RemoveAsync(ISyncDirectory directory, SyncEntry entry, CancellationToken cancel)
     {
         var staying = 0;
@@ -366,9 +366,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         return true;
     }
 
-    /// <summary>One name in the source and in the target.</summary>
-    /// <param name="Entry">Null: only the target has it.</param>
-    /// <param name="Target">Null: a dry run has not created it.</param>
+    /// <summary>The source and target entries that have the same name.</summary>
+    /// <param name="Entry">The source entry, or null if the name exists only in the target.</param>
+    /// <param name="Target">The target directory, or null if a dry run did not create it.</param>
     private sealed record Pair(
         ISyncSource Source,
         SyncEntry? Entry,
@@ -381,7 +381,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
 
         public string Above { get; init; } = "";
 
-        /// <summary>Comes before a name in the target is changed.</summary>
+        /// <summary>Makes the target directory writable. Must be awaited before changing its entries.</summary>
         public Lazy<Task> Unlock { get; init; } = new(Task.CompletedTask);
 
         public string Path => Target?.PathOf(Name) ?? $"{Above}/{Name}";

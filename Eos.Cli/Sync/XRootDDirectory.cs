@@ -2,8 +2,8 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>A directory at an XRootD server, as the source of a sync.</summary>
-/// <param name="query">With its question mark, or empty. It may have a token, so no message shows it.</param>
+/// <summary>A directory on an XRootD server, used as the source of a sync.</summary>
+/// <param name="query">The query string with its <c>?</c>, or empty. It may hold a token, so messages omit it.</param>
 internal sealed class XRootDDirectory(string url, string query, BareEntries bare) : ISyncSource
 {
     private const int ParallelStats = 16;
@@ -12,7 +12,7 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
 
     public static bool IsUrl(string typed) => typed.Split("://") is ["root" or "roots" or "xroot" or "xroots", _, ..];
 
-    /// <summary>The URL is its entry with the empty name.</summary>
+    /// <summary>Opens a URL as a source in which the entry with the empty name is the URL's directory.</summary>
     public static XRootDDirectory Connect(string typed, BareEntries bare)
     {
         var mark = typed.IndexOf('?', StringComparison.Ordinal) is >= 0 and var at ? at : typed.Length;

@@ -6,8 +6,8 @@ using Eos.Kernel;
 namespace Eos.Cli.Sync;
 
 /// <summary>
-/// The POSIX interface of XRootD's client library, which brings its logins and follows redirects. Its calls block, and
-/// fail with an <see cref="EosException"/> that names no URL.
+/// Wraps the POSIX interface of the XRootD client library, which handles authentication and redirects. Calls block, and
+/// fail with an <see cref="EosException"/> whose message does not contain the URL.
 /// </summary>
 internal sealed unsafe partial class XRootDLibrary
 {
@@ -21,7 +21,7 @@ internal sealed unsafe partial class XRootDLibrary
     {
         const int maxFiles = 1024,
             objectSize = 256;
-        // The library's own defaults wait ten minutes for a server that is down.
+        // With its default settings, the library waits ten minutes for a server that is down.
         _ = setenv("XRD_CONNECTIONWINDOW", "10", overwrite: 0);
         _ = setenv("XRD_CONNECTIONRETRY", "2", overwrite: 0);
         if (!NativeLibrary.TryLoad("libXrdPosix.so.3", out _library))
@@ -40,7 +40,7 @@ internal sealed unsafe partial class XRootDLibrary
 
     public static XRootDLibrary Instance => Loaded.Value;
 
-    /// <summary>From `struct stat` of 64-bit Linux.</summary>
+    /// <summary>Returns the type, size and mtime, read from the <c>struct stat</c> of 64-bit Linux.</summary>
     public (bool IsDirectory, long Size, DateTimeOffset Modified) Stat(string url)
     {
         const int sizeAt = 48,
@@ -87,7 +87,7 @@ internal sealed unsafe partial class XRootDLibrary
         }
     }
 
-    /// <returns>None: the server has none, or none of a known type.</returns>
+    /// <summary>Queries a file's checksum. Returns None if the server has no checksum of a known type.</summary>
     public Checksum AskChecksum(string url)
     {
         var (answer, modified) = (new byte[512], 0L);

@@ -3,11 +3,11 @@ using Eos.Kernel;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>How clients of `root://` may log in: `eos.root.authentication`.</summary>
-/// <param name="Order">Names of protocols, the first first.</param>
-/// <param name="SssKeytab">The file with the keys of `sss`; empty: none.</param>
-/// <param name="KerberosKeytab">The file with the key of this node's principal; empty: no `krb5`.</param>
-/// <param name="KerberosPrincipal">The node's principal; empty: the first in its keytab.</param>
+/// <summary>The authentication settings for <c>root://</c> clients, from <c>eos.root.authentication</c>.</summary>
+/// <param name="Order">The protocol names, in order of preference.</param>
+/// <param name="SssKeytab">The path of the <c>sss</c> keytab, or empty if there is none.</param>
+/// <param name="KerberosKeytab">The path of the node's Kerberos keytab, or empty to disable <c>krb5</c>.</param>
+/// <param name="KerberosPrincipal">The node's principal, or empty to use the first in the keytab.</param>
 public sealed record AuthenticationSettings(
     IReadOnlyList<string> Order,
     string SssKeytab,
@@ -17,7 +17,7 @@ public sealed record AuthenticationSettings(
 {
     private static readonly string[] Known = ["ztn", "sss", "krb5", "gsi", "unix", "host"];
 
-    /// <summary>Reads the section; <see cref="ConfigurationException"/> for a protocol that there is not.</summary>
+    /// <summary>Reads the settings. Throws <see cref="ConfigurationException"/> for an unknown protocol.</summary>
     public static AuthenticationSettings From(Settings s)
     {
         var order = s.Texts("order");

@@ -5,15 +5,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>All protocols by which clients may log in, in the order in which they are to try.</summary>
+/// <summary>The authentication protocols that the node offers, in the order in which clients should try them.</summary>
 internal sealed class Authentications
 {
     private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(5);
 
     private readonly IReadOnlyList<IAuthentication> _all;
 
-    /// <param name="gsi">Null: the node has no certificate, or knows no authorities.</param>
-    /// <param name="issuers">Null: no tokens of issuers count.</param>
+    /// <param name="gsi">The GSI configuration, or null if the node has no certificate or trusted CAs.</param>
+    /// <param name="issuers">The verifier of external tokens, or null if they are not accepted.</param>
     public Authentications(
         AuthenticationSettings settings,
         GsiServer? gsi,
@@ -23,7 +23,7 @@ internal sealed class Authentications
     )
     {
         _all = [.. settings.Order.Select(Create)];
-        Offer(isSecure: true); // the log says at once what is missing
+        Offer(isSecure: true); // Log missing prerequisites at startup.
 
         IAuthentication Create(string name) =>
             name switch
@@ -41,7 +41,7 @@ internal sealed class Authentications
     public bool TakesKerberos =>
         _all.Any(way => way is KerberosAuthentication && way.Offer(isSecure: false) is not null);
 
-    /// <summary>As the answer to a login lists them: `&amp;P=sss,0.+13:&amp;P=unix`; empty: none now.</summary>
+    /// <summary>Returns the protocols for a login response (<c>&amp;P=sss,0.+13:&amp;P=unix</c>), or "".</summary>
     public string Offer(bool isSecure) =>
         string.Concat(_all.Select(way => way.Offer(isSecure)).OfType<string>().Select(offer => $"&P={offer}"));
 
@@ -59,14 +59,14 @@ internal sealed class Authentications
         return await way.CheckAsync(payload, login, cancel) is { } identity ? await WithUserAsync(identity) : null;
     }
 
-    /// <summary>The same for HTTP, while <see cref="TakesKerberos"/>.</summary>
-    /// <param name="token">What follows `Negotiate`.</param>
+    /// <summary>Authenticates an HTTP client with Kerberos. Requires <see cref="TakesKerberos"/>.</summary>
+    /// <param name="token">The text that follows <c>Negotiate</c> in the header.</param>
     public Task<ClientIdentity> CheckNegotiateAsync(string token) =>
         WithUserAsync(_all.OfType<KerberosAuthentication>().Single().CheckNegotiate(token));
 
     private static async Task<ClientIdentity> WithUserAsync(ClientIdentity identity)
     {
-        // nobody has a number in EOS that machines seldom give to their user of that name
+        // Do not look up the user nobody, because its uid in EOS usually differs from the system's.
         if (identity is { Credentials: Proof.None or Proof.Proxy } or { Name: "nobody" })
             return identity;
         try

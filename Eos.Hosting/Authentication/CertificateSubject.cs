@@ -5,9 +5,9 @@ using System.Text;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// The subject of a certificate as grid tools and `vid set map -https` write it: `/DC=org/DC=example/CN=Ann Lee`, in
-/// the certificate's order. A slash or another sign within a value that could be taken for the form itself has a
-/// backslash before it, so that no value can look like a further part.
+/// Formats a certificate subject as grid tools and <c>vid set map -https</c> do, in the certificate's order:
+/// <c>/DC=org/DC=example/CN=Ann Lee</c>. Slashes, backslashes and quotes in values are escaped with a backslash, so
+/// that a value cannot be mistaken for another component.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CertificateSubject
@@ -26,9 +26,7 @@ public static class CertificateSubject
         ["2.5.4.5"] = "serialNumber",
     };
 
-    /// <summary>
-    /// Empty: the certificate has none, or one with parts of several values, which this form can't say.
-    /// </summary>
+    /// <summary>Returns "" if the subject is empty or has control characters or multi-valued components.</summary>
     public static string Format(X500DistinguishedName subject)
     {
         var text = new StringBuilder();

@@ -4,14 +4,14 @@ using Eos.Kernel;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>Whom a certificate or a proxy stands for, by HTTPS and by `gsi`.</summary>
-/// <param name="voms">Null: attributes of VOMS are not read.</param>
+/// <summary>Maps a client certificate or proxy certificate to an identity, for HTTPS and <c>gsi</c>.</summary>
+/// <param name="voms">The trusted VOMS signers, or null to ignore VOMS attributes.</param>
 internal sealed class CertificateUsers(ClientAuthorities authorities, VomsSigners? voms, IClock clock)
 {
-    /// <summary>Nobody: the user's subject is none that rules can name.</summary>
-    /// <param name="last">The certificate of the key that the client has.</param>
-    /// <param name="sent">Others that may link it to an authority.</param>
-    /// <exception cref="CredentialException">It proves nothing.</exception>
+    /// <summary>Returns the client's identity, or nobody if the subject cannot be used in mapping rules.</summary>
+    /// <param name="last">The certificate whose private key the client holds.</param>
+    /// <param name="sent">Other certificates from the client that may complete the chain.</param>
+    /// <exception cref="CredentialException">The certificate is invalid or not trusted.</exception>
     public ClientIdentity Identify(Proof credentials, X509Certificate2 last, X509Certificate2Collection sent)
     {
         var proxies = new List<X509Certificate2>();

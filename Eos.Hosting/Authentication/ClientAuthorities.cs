@@ -8,8 +8,8 @@ using Org.BouncyCastle.X509;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// Those who vouch for clients, with their revocation lists: a PEM file, or a folder of them as grid sites have it. It
-/// is read again when it has changed; while it is wrong, what it said before counts. Safe for concurrent use.
+/// The trusted certificate authorities and their revocation lists, from a PEM file or a grid-style directory. Changed
+/// files are reloaded; if they are invalid, the previous contents stay in use. Safe for concurrent use.
 /// </summary>
 internal sealed class ClientAuthorities
 {
@@ -17,7 +17,7 @@ internal sealed class ClientAuthorities
     private const string ForServers = "1.3.6.1.5.5.7.3.1";
     private const string ListLabel = "X509 CRL";
 
-    /// <summary>A folder of the grid has a thousand files: they are not looked at for each client.</summary>
+    /// <summary>The min time between checks for changes, since a grid CA directory has about 1,000 files.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _looking = new();
@@ -26,7 +26,7 @@ internal sealed class ClientAuthorities
     private Content _content;
     private Instant _looked;
 
-    /// <exception cref="ConfigurationException">It can't be read, or holds no certificate.</exception>
+    /// <exception cref="ConfigurationException">The path is unreadable or has no certificate.</exception>
     public ClientAuthorities(string path, IClock clock)
     {
         _path = path;
@@ -35,11 +35,11 @@ internal sealed class ClientAuthorities
         _looked = clock.Now;
     }
 
-    /// <summary>Whether it is valid now, meant for clients, signed by an authority, and not revoked.</summary>
+    /// <summary>Checks that a client certificate is currently valid, signed by a trusted CA and not revoked.</summary>
     public bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent) =>
         Believe(certificate, sent, ForClients);
 
-    /// <summary>The same for a certificate of a server.</summary>
+    /// <summary>Checks that a server certificate is currently valid, signed by a trusted CA and not revoked.</summary>
     public bool BelieveServer(X509Certificate2 certificate, X509Certificate2Collection sent) =>
         Believe(certificate, sent, ForServers);
 
@@ -50,7 +50,7 @@ internal sealed class ClientAuthorities
         var policy = chain.ChainPolicy;
         policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         policy.CustomTrustStore.AddRange(content.Certificates);
-        policy.RevocationMode = X509RevocationMode.NoCheck; // it would ask the network, and never our lists
+        policy.RevocationMode = X509RevocationMode.NoCheck; // The check would use the network, not our CRLs.
         policy.DisableCertificateDownloads = true;
         policy.ApplicationPolicy.Add(new Oid(purpose));
         policy.ExtraStore.AddRange(sent);
@@ -79,7 +79,7 @@ internal sealed class ClientAuthorities
             }
             catch (ConfigurationException)
             {
-                return _content; // it may be written just now
+                return _content; // The files may be in the middle of an update.
             }
         }
     }
@@ -123,6 +123,6 @@ internal sealed class ClientAuthorities
             : throw new ConfigurationException($"{_path} holds no certificate");
     }
 
-    /// <param name="Stamp">Names, lengths and times of the files.</param>
+    /// <param name="Stamp">The names, sizes and modification times of the files, to detect changes.</param>
     private sealed record Content(string Stamp, X509Certificate2Collection Certificates, List<X509Crl> Lists);
 }

@@ -4,15 +4,15 @@ using Eos.Namespace;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>Whose tokens count, and where the paths of their scopes begin.</summary>
-/// <param name="Url">As tokens have it in `iss`.</param>
+/// <summary>A trusted token issuer and the base directory for the paths in its scopes.</summary>
+/// <param name="Url">The issuer's URL, as it appears in the <c>iss</c> claim.</param>
 internal sealed record TokenIssuerSetting(string Url, string Directory);
 
-/// <summary>`eos.grid`: who vouches for users of the grid.</summary>
-/// <param name="Audiences">A token must be meant for one of them.</param>
-/// <param name="KeyRefresh">How often the keys of an issuer are fetched.</param>
-/// <param name="KeyLife">How long keys count while their issuer does not answer.</param>
-/// <param name="VomsFolder">Has a folder for each organisation, with the `.lsc` files of its servers.</param>
+/// <summary>The <c>eos.grid</c> settings, which configure the trusted token issuers and VOMS servers.</summary>
+/// <param name="Audiences">The accepted audiences. A token must name one of them.</param>
+/// <param name="KeyRefresh">The interval at which the keys of an issuer are fetched.</param>
+/// <param name="KeyLife">How long fetched keys stay valid while their issuer is unreachable.</param>
+/// <param name="VomsFolder">The directory with a subdirectory of <c>.lsc</c> files for each organization.</param>
 internal sealed record GridSettings(
     IReadOnlyList<TokenIssuerSetting> Issuers,
     IReadOnlyList<string> Audiences,

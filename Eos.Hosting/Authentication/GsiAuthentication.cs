@@ -9,17 +9,17 @@ using Org.BouncyCastle.Security;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>What this node shows to clients with certificates, and which of theirs it believes.</summary>
+/// <summary>The node's certificate for GSI, and the verifier of client certificates.</summary>
 internal sealed record GsiServer(X509Certificate2 Certificate, CertificateUsers Users);
 
-/// <summary>What this node remembers between the two messages of a client.</summary>
-/// <param name="Challenge">What the client has to sign.</param>
+/// <summary>The state that the node keeps between the two messages of a GSI handshake.</summary>
+/// <param name="Challenge">The random bytes that the client must sign.</param>
 internal sealed record GsiHandshake(GsiExchange Exchange, byte[] Challenge, bool IsPadded);
 
-/// <summary>`gsi`: the client has the key of a certificate, or of a proxy certificate that it has signed.</summary>
+/// <summary>The <c>gsi</c> protocol, in which a client proves it holds the key of a certificate or proxy.</summary>
 internal sealed class GsiAuthentication : IAuthentication
 {
-    /// <summary>Since this version both sides sign their halves of the key exchange.</summary>
+    /// <summary>The first protocol version in which both sides sign their part of the key exchange.</summary>
     private const int FirstVersion = 10_400,
         OwnVersion = 10_600;
     private const int AsksForCertificate = 1000,
@@ -28,8 +28,8 @@ internal sealed class GsiAuthentication : IAuthentication
     private const int ChallengeLength = 16;
 
     /// <summary>
-    /// XRootD's have 8 bytes. A digest has 34 or more with its name: signed, it would be the node's word for something
-    /// else.
+    /// The max challenge length, in bytes. XRootD sends 8. A digest with its algorithm id has at least 34, and signing
+    /// one would let a client forge the node's signature.
     /// </summary>
     private const int LongestChallenge = 32;
 
@@ -58,7 +58,7 @@ internal sealed class GsiAuthentication : IAuthentication
     {
         var message = GsiMessage.Parse(payload);
         var handshake = login.Handshake;
-        login.Handshake = null; // each counts once
+        login.Handshake = null; // A handshake can be used only once.
         switch (message.Step)
         {
             case AsksForCertificate:
@@ -73,7 +73,7 @@ internal sealed class GsiAuthentication : IAuthentication
         }
     }
 
-    /// <summary>Shows the node's certificate, signs the client's challenge, and begins the key exchange.</summary>
+    /// <summary>Builds the reply with the node's certificate, the signed challenge and the key exchange.</summary>
     private (GsiHandshake, byte[]) Begin(GsiMessage message)
     {
         var version = message[GsiPart.Version].Span;
@@ -104,7 +104,7 @@ internal sealed class GsiAuthentication : IAuthentication
         return (handshake, answer.Write());
     }
 
-    /// <summary>The user who has signed the node's challenge.</summary>
+    /// <summary>Verifies the client's signature of the node's challenge and returns the client's identity.</summary>
     private ClientIdentity FindUser(GsiMessage message, GsiHandshake handshake)
     {
         var (key, info) = ReadKey(message[GsiPart.PublicKey]);

@@ -10,12 +10,12 @@ using Org.BouncyCastle.Security;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// This side of a Diffie-Hellman exchange (RFC 7919, 3072 bits), as text of XRootD: the group as PEM, and the public
-/// number between marks.
+/// The server side of a Diffie-Hellman exchange (RFC 7919, 3072 bits) in XRootD's text format: the group as PEM,
+/// followed by the public key between markers.
 /// </summary>
 internal sealed class GsiExchange
 {
-    /// <summary>What clients know the cipher by. Its key is the beginning of the secret.</summary>
+    /// <summary>The cipher's name in the protocol. The key is the first bytes of the shared secret.</summary>
     public const string Cipher = "aes-128-cbc";
     private const int KeyLength = 16,
         BlockLength = 16;
@@ -50,10 +50,10 @@ internal sealed class GsiExchange
         }
     }
 
-    /// <summary>Opens what the other side has encrypted by the common secret; its first bytes are the vector.</summary>
-    /// <param name="other">The other side's text.</param>
-    /// <param name="isPadded">The secret keeps the zeros that it begins with.</param>
-    /// <exception cref="CredentialException">The numbers or the bytes are none.</exception>
+    /// <summary>Decrypts client data with the shared secret. The data starts with the IV.</summary>
+    /// <param name="other">The client's key exchange text.</param>
+    /// <param name="isPadded">Whether the shared secret keeps its leading zeros.</param>
+    /// <exception cref="CredentialException">The public key or the encrypted data is invalid.</exception>
     public byte[] Decrypt(ReadOnlySpan<byte> encrypted, string other, bool isPadded)
     {
         var begin = other.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;

@@ -2,19 +2,19 @@ using System.Buffers.Binary;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>What a piece of a message of `gsi` is, by XRootD's numbers.</summary>
+/// <summary>The type of a part of a <c>gsi</c> message, with XRootD's numeric codes.</summary>
 internal enum GsiPart
 {
     CryptoModule = 3000,
 
-    /// <summary>A message within the message.</summary>
+    /// <summary>A nested message.</summary>
     Main = 3001,
     PublicKey = 3004,
 
-    /// <summary>One side's half of the Diffie-Hellman exchange, signed.</summary>
+    /// <summary>One side's signed Diffie-Hellman public key.</summary>
     Exchange = 3005,
 
-    /// <summary>Random text that the other side has to sign.</summary>
+    /// <summary>Random data that the other side must sign.</summary>
     Challenge = 3006,
     SignedChallenge = 3007,
     Version = 3014,
@@ -23,19 +23,19 @@ internal enum GsiPart
     Digests = 3026,
 }
 
-/// <summary>`gsi`, NUL, a step, and for each part its number, its length and its bytes; 0 ends them.</summary>
+/// <summary>A GSI message: "gsi", NUL, the step, the type, length and data of each part, and a final 0.</summary>
 internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnlyMemory<byte> Bytes)> Parts)
 {
     private const int HeadLength = 8,
         PartHeadLength = 8;
 
-    /// <exception cref="CredentialException">The message breaks off, or has not this part.</exception>
+    /// <exception cref="CredentialException">The message does not contain the part.</exception>
     public ReadOnlyMemory<byte> this[GsiPart part] =>
         Parts.Any(one => one.Part == part)
             ? Parts.First(one => one.Part == part).Bytes
             : throw new CredentialException($"the client does not send its {part}");
 
-    /// <exception cref="CredentialException">It is none.</exception>
+    /// <exception cref="CredentialException">The data is not a valid <c>gsi</c> message.</exception>
     public static GsiMessage Parse(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < HeadLength || !bytes.Span.StartsWith("gsi\0"u8))

@@ -5,15 +5,15 @@ using Org.BouncyCastle.Crypto.Engines;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// Signs whole texts as XRootD does: each piece of them is encrypted by the private key (RSA, PKCS #1 type 1), and who
-/// has the public one gets the text back.
+/// Signs data as XRootD does: each block is encrypted with the private key (RSA, PKCS #1 type 1), so that the public
+/// key recovers the data.
 /// </summary>
 internal static class GsiSignature
 {
     public static byte[] Sign(ReadOnlySpan<byte> text, AsymmetricKeyParameter privateKey) =>
         Run(text, privateKey, signs: true);
 
-    /// <exception cref="CredentialException">Another key has signed it.</exception>
+    /// <exception cref="CredentialException">The data was not signed with the matching key.</exception>
     public static byte[] Recover(ReadOnlySpan<byte> signed, AsymmetricKeyParameter publicKey)
     {
         try

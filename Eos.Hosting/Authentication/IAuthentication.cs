@@ -3,24 +3,24 @@ using Eos.Identity;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>One protocol of XRootD by which clients say or prove who they are.</summary>
+/// <summary>An XRootD authentication protocol.</summary>
 internal interface IAuthentication
 {
-    /// <summary>As clients name it: `sss`.</summary>
+    /// <summary>The protocol name that clients use, such as <c>sss</c>.</summary>
     string Name { get; }
 
-    /// <summary>What clients are told: the name, a comma, and what they must know. Null: not offered now.</summary>
-    /// <param name="isSecure">The connection has TLS.</param>
+    /// <summary>Returns the protocol name and parameters to send to clients, or null if not available.</summary>
+    /// <param name="isSecure">Whether the connection uses TLS.</param>
     string? Offer(bool isSecure);
 
-    /// <summary>Null: the client has to answer <see cref="ClientLogin.Question"/> first.</summary>
-    /// <param name="payload">What the client sends, from the name on.</param>
-    /// <exception cref="CredentialException">It proves nothing.</exception>
+    /// <summary>Returns the identity, or null if the client must first answer the login's challenge.</summary>
+    /// <param name="payload">The client's credentials, starting with the protocol name.</param>
+    /// <exception cref="CredentialException">The credentials are invalid.</exception>
     Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel);
 }
 
-/// <summary>A client that logs in, by one message or several.</summary>
-/// <param name="isSecure">The connection has TLS.</param>
+/// <summary>The state of a client's login, which may take several messages.</summary>
+/// <param name="isSecure">Whether the connection uses TLS.</param>
 internal sealed class ClientLogin(IPEndPoint address, bool isSecure)
 {
     public IPEndPoint Address => address;
@@ -29,24 +29,24 @@ internal sealed class ClientLogin(IPEndPoint address, bool isSecure)
 
     public ReadOnlyMemory<byte> Question { get; set; }
 
-    /// <summary>What `gsi` remembers from one message to the next.</summary>
+    /// <summary>The state that <c>gsi</c> keeps between messages.</summary>
     public GsiHandshake? Handshake { get; set; }
 }
 
-/// <summary>Who a client says it is, and how that is proved.</summary>
+/// <summary>The name that a client states, and the kind of credentials that authenticate it.</summary>
 internal sealed record ClientIdentity(Proof Credentials, string Name)
 {
     public static readonly ClientIdentity Nobody = new(Proof.None, "");
 
-    /// <summary>The user that has a proved name on this node; nobody if there is none.</summary>
+    /// <summary>The local uid and gid of the authenticated name, or nobody if there is no such user.</summary>
     public (uint Uid, uint Gid) User { get; init; } = (VirtualIdentity.NobodyId, VirtualIdentity.NobodyId);
 
-    /// <summary>A token that counts for all requests; empty: none.</summary>
+    /// <summary>A token that applies to all requests, or empty if there is none.</summary>
     public string Token { get; init; } = "";
 
-    /// <summary>What VOMS or the issuer of a token says of it; null: nothing.</summary>
+    /// <summary>The attributes that VOMS or a token issuer asserts for the client, or null.</summary>
     public Endorsement? Endorsement { get; init; }
 }
 
-/// <summary>A client has not proved who it is. The text is for the client.</summary>
+/// <summary>Thrown when a client fails to authenticate. The message is sent to the client.</summary>
 internal sealed class CredentialException(string text) : Exception(text);

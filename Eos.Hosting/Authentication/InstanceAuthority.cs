@@ -7,8 +7,8 @@ using Eos.Remoting;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// The instance's own certificate authority: a PEM file with its certificate and key, of which every node has a copy.
-/// Each node signs its own certificate with it.
+/// The instance's own certificate authority, stored as a PEM file with its certificate and key. Every node has a copy
+/// and uses it to sign its own certificate.
 /// </summary>
 internal sealed class InstanceAuthority(X509Certificate2 certificate)
 {
@@ -19,10 +19,10 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
     private const int LifeYears = 20;
     private const string ForServers = "1.3.6.1.5.5.7.3.1";
 
-    /// <summary>For clients whose clocks are behind.</summary>
+    /// <summary>How far certificates are backdated, to tolerate clients whose clocks are behind.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromDays(1);
 
-    /// <summary>Without its key.</summary>
+    /// <summary>The CA certificate as PEM, without the private key.</summary>
     public string Pem => certificate.ExportCertificatePem() + "\n";
 
     public string Fingerprint => Convert.ToHexStringLower(certificate.GetCertHash(HashAlgorithmName.SHA256));
@@ -44,7 +44,7 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         }
     }
 
-    /// <summary>Writes the file of a new authority, unless there is one.</summary>
+    /// <summary>Creates a new certificate authority file, unless the file already exists.</summary>
     public static void Create(string path, string instance, DateTimeOffset now)
     {
         if (File.Exists(path))
@@ -57,8 +57,8 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         KeyFile.Write(path, $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", overwrite: false);
     }
 
-    /// <summary>A server's certificate with a new key.</summary>
-    /// <param name="names">Host names and addresses.</param>
+    /// <summary>Issues a server certificate with a new key.</summary>
+    /// <param name="names">The server's host names and IP addresses.</param>
     public X509Certificate2 Issue(IReadOnlyList<string> names, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -6,12 +6,12 @@ using Microsoft.IdentityModel.Tokens;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// The public keys of one issuer, found by OpenID Connect's discovery. Known keys serve while newer ones are fetched.
-/// Safe for concurrent use.
+/// Caches the public keys of a token issuer, found through OpenID Connect discovery. Cached keys stay in use during a
+/// refresh. Safe for concurrent use.
 /// </summary>
 internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClient http, IClock clock, ILogger log)
 {
-    /// <summary>Between two fetches, so that tokens with invented keys don't make the node flood the issuer.</summary>
+    /// <summary>The min time between fetches, so that tokens with made-up key ids cannot flood the issuer.</summary>
     private static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
 
     private readonly Lock _looking = new();
@@ -20,8 +20,8 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
     private Instant _tried;
     private Task _fetching = Task.CompletedTask;
 
-    /// <param name="keyId">Of the key that a token names. If it is not known, the issuer may have a new one.</param>
-    /// <exception cref="EosException">EAGAIN: the issuer has not answered for too long.</exception>
+    /// <param name="keyId">The key id in a token. An unknown id triggers a fetch, as the key may be new.</param>
+    /// <exception cref="EosException">EAGAIN if the keys have expired and cannot be fetched.</exception>
     public async Task<IList<SecurityKey>> GetAsync(string keyId, CancellationToken cancel)
     {
         Task fetching;
@@ -66,7 +66,7 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
         }
     }
 
-    /// <summary>OpenID Connect appends the well-known path. WLCG puts it before the issuer's path.</summary>
+    /// <summary>Tries the well-known path after the issuer's path (OpenID Connect), then before it (WLCG).</summary>
     private async Task<Uri> DiscoverAsync()
     {
         const string wellKnown = "/.well-known/openid-configuration";

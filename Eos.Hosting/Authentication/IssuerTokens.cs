@@ -8,8 +8,8 @@ using Microsoft.IdentityModel.Tokens;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// Verifies tokens of the WLCG's profile and SciTokens. Only issuers of the settings are asked for their keys. What
-/// the claims allow is the gateway's to say.
+/// Verifies WLCG tokens and SciTokens. Keys are fetched only from configured issuers. The gateway decides what the
+/// claims allow.
 /// </summary>
 internal sealed class IssuerTokens : IDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class IssuerTokens : IDisposable
     private readonly HttpClient _http;
     private readonly IClock _clock;
 
-    /// <param name="trust">Judges the certificates of the issuers' servers.</param>
+    /// <param name="trust">Validates the TLS certificates of the issuers' servers.</param>
     public IssuerTokens(GridSettings settings, RemoteCertificateValidationCallback trust, IClock clock, ILogger log)
     {
         var handler = DirectHttp.Handler(FetchLimit);
@@ -40,15 +40,15 @@ internal sealed class IssuerTokens : IDisposable
         );
     }
 
-    /// <summary>Whether a text begins as a JSON Web Token does: with `{"` in base64.</summary>
+    /// <summary>Checks whether text starts like a JSON Web Token, with <c>{"</c> in base64.</summary>
     public static bool IsOne(string text) => text.StartsWith("ey", StringComparison.Ordinal) && text.Contains('.');
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Whether it says that it is of an issuer of the settings.</summary>
+    /// <summary>Checks whether a token names a configured issuer, without verifying the token.</summary>
     public bool KnowsIssuerOf(string text) => Parse(text) is { } token && _issuers.ContainsKey(token.Issuer);
 
-    /// <exception cref="EosException">EINVAL, EACCES, EKEYEXPIRED; EAGAIN without the issuer's keys.</exception>
+    /// <exception cref="EosException">EINVAL, EACCES, EKEYEXPIRED; EAGAIN if keys are unavailable.</exception>
     public async Task<ClientIdentity> VerifyAsync(string text, CancellationToken cancel)
     {
         var token = Parse(text) ?? throw new EosException(Errno.Invalid, "the token can't be decoded");

@@ -3,15 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>`krb5`: the client has a ticket of Kerberos for this node.</summary>
+/// <summary>The <c>krb5</c> protocol, in which a client presents a Kerberos ticket for this node.</summary>
 internal sealed class KerberosAuthentication : IAuthentication
 {
     private const int HeadLength = 5; // `krb5`, NUL
 
     private readonly ReloadedFile<KerberosKeytab>? _keytab;
 
-    /// <param name="keytab">Its path; empty: there is none.</param>
-    /// <param name="principal">Empty: the first in the keytab.</param>
+    /// <param name="keytab">The path of the keytab, or empty if there is none.</param>
+    /// <param name="principal">The node's principal, or empty to use the first in the keytab.</param>
     public KerberosAuthentication(string keytab, string principal, ILogger log)
     {
         if (keytab.Length > 0)
@@ -30,7 +30,7 @@ internal sealed class KerberosAuthentication : IAuthentication
         return Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.Kerberos, name));
     }
 
-    /// <summary>Browsers have tickets for `HTTP/host`, and `eos` for `host/host`: each key counts.</summary>
+    /// <summary>Accepts a ticket for any keytab key: browsers use HTTP/host, and the CLI uses host/host.</summary>
     public ClientIdentity CheckNegotiate(string token) =>
         new(Proof.Kerberos, Keytab.ReadClient(NegotiateToken.ReadRequest(token), isForAnyKey: true));
 

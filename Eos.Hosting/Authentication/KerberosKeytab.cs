@@ -4,17 +4,17 @@ using Krb5 = Eos.Host.Authentication.KerberosLibrary;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>The key of this node's principal, by which it reads what clients of Kerberos send.</summary>
+/// <summary>The keytab with the key of this node's principal, used to verify the tickets of Kerberos clients.</summary>
 /// <remarks>
-/// Each call opens library and file again: they are small, several may run at once, and all changes are seen.
+/// Each call opens the library context and the file again. This is cheap, allows concurrent calls and picks up changes.
 /// </remarks>
-/// <param name="Principal">As clients must name it: `host/node1.example.org@EXAMPLE.ORG`.</param>
+/// <param name="Principal">The name that clients must use, like <c>host/node1.example.org@EXAMPLE.ORG</c>.</param>
 internal sealed record KerberosKeytab(string Path, string Principal)
 {
     private const int LongestName = 256;
 
-    /// <param name="principal">Empty: the first in the file.</param>
-    /// <exception cref="InvalidDataException">There is no Kerberos here, or no key in the file.</exception>
+    /// <param name="principal">The node's principal, or empty to use the first in the file.</param>
+    /// <exception cref="InvalidDataException">Kerberos is not installed, or the file has no key.</exception>
     public static KerberosKeytab Open(string path, string principal)
     {
         try
@@ -32,10 +32,10 @@ internal sealed record KerberosKeytab(string Path, string Principal)
         }
     }
 
-    /// <summary>The user who has made the request: its name here, or else the whole name of its principal.</summary>
-    /// <param name="request">An AP-REQ, which counts once.</param>
-    /// <param name="isForAnyKey">It may be for another principal of the file.</param>
-    /// <exception cref="CredentialException">Nobody has proved anything by it.</exception>
+    /// <summary>Verifies a request and returns the client's local user name, or else its principal name.</summary>
+    /// <param name="request">An AP-REQ message, which is accepted only once.</param>
+    /// <param name="isForAnyKey">Whether the ticket may be for any principal in the keytab.</param>
+    /// <exception cref="CredentialException">The request is invalid.</exception>
     public string ReadClient(ReadOnlySpan<byte> request, bool isForAnyKey)
     {
         using var session = new Session(Path);
@@ -112,7 +112,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
             }
         }
 
-        /// <summary>By the rules of krb5.conf (auth_to_local); null: they name nobody, as for other realms.</summary>
+        /// <summary>Returns the auth_to_local name from krb5.conf, or null if unmapped, as for other realms.</summary>
         private string? LocalNameOf(nint principal)
         {
             var name = new byte[LongestName];

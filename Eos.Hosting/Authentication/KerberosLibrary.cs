@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>What is used of the machine's MIT Kerberos. Functions return 0, or the number of an error.</summary>
+/// <summary>Bindings for the system's MIT Kerberos library. Functions return 0 or an error code.</summary>
 internal static partial class KerberosLibrary
 {
     private const string Library = "libkrb5.so.3";
@@ -72,7 +72,7 @@ internal static partial class KerberosLibrary
     [LibraryImport(Library, EntryPoint = "krb5_free_authenticator")]
     public static partial void FreeAuthenticator(nint context, nint authenticator);
 
-    /// <summary>`krb5_data`.</summary>
+    /// <summary>The native <c>krb5_data</c> structure.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct Data
     {
@@ -81,7 +81,7 @@ internal static partial class KerberosLibrary
         public nint Bytes;
     }
 
-    /// <summary>`krb5_keytab_entry`.</summary>
+    /// <summary>The native <c>krb5_keytab_entry</c> structure.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct KeytabEntry
     {
@@ -95,7 +95,7 @@ internal static partial class KerberosLibrary
         public nint Key;
     }
 
-    /// <summary>How `krb5_authenticator` begins.</summary>
+    /// <summary>The leading fields of the native <c>krb5_authenticator</c> structure.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct AuthenticatorHead
     {

@@ -6,10 +6,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>The name of an authority's file in a folder of them, as `openssl x509 -hash` prints it.</summary>
+/// <summary>Computes the hash that names a CA's file in a CA directory, like <c>openssl x509 -hash</c>.</summary>
 internal static class NameHash
 {
-    /// <summary>OpenSSL hashes names without differences of case, blanks and kinds of text.</summary>
+    /// <summary>Returns the hash. Like OpenSSL, ignores case, extra spaces and ASN.1 string types.</summary>
     public static string Of(X500DistinguishedName name)
     {
         var text = new AsnWriter(AsnEncodingRules.DER);

@@ -2,14 +2,14 @@ using System.Formats.Asn1;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>What follows `Authorization: Negotiate`: a first token of Kerberos, bare or in SPNEGO (RFC 4178).</summary>
+/// <summary>Parses <c>Authorization: Negotiate</c>: an initial Kerberos token, bare or in SPNEGO (RFC 4178).</summary>
 internal static class NegotiateToken
 {
     private const string Spnego = "1.3.6.1.5.5.2";
     private const string Kerberos = "1.2.840.113554.1.2.2";
 
-    /// <summary>The AP-REQ in it (RFC 4121, 4.1).</summary>
-    /// <exception cref="CredentialException">There is none.</exception>
+    /// <summary>Returns the token's AP-REQ (RFC 4121, 4.1).</summary>
+    /// <exception cref="CredentialException">The token has no AP-REQ.</exception>
     public static byte[] ReadRequest(string text)
     {
         try
@@ -22,7 +22,7 @@ internal static class NegotiateToken
         }
         catch (Exception e) when (e is FormatException or AsnContentException)
         {
-            // refused below
+            // A malformed token is rejected below.
         }
         throw new CredentialException("the header Authorization has no ticket of Kerberos");
     }
@@ -35,7 +35,7 @@ internal static class NegotiateToken
         return (mechanism, inner[used..].ToArray());
     }
 
-    /// <summary>The field `mechToken` of `NegTokenInit`.</summary>
+    /// <summary>Returns the <c>mechToken</c> field of a <c>NegTokenInit</c> message.</summary>
     private static byte[] FirstTokenOf(byte[] offer)
     {
         var fields = new AsnReader(offer, AsnEncodingRules.BER).ReadSequence(Field(0)).ReadSequence();

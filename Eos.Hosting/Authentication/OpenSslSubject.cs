@@ -6,7 +6,7 @@ namespace Eos.Host.Authentication;
 /// <summary>Reads certificate subjects as OpenSSL prints them, which is the form that `.lsc` files use.</summary>
 internal static partial class OpenSslSubject
 {
-    /// <summary>The attribute types that <see cref="CertificateSubject"/> writes differently.</summary>
+    /// <summary>The attribute types that <see cref="CertificateSubject"/> formats differently from OpenSSL.</summary>
     private static readonly Dictionary<string, string> Types = new()
     {
         ["SN"] = "2.5.4.4",
@@ -25,8 +25,8 @@ internal static partial class OpenSslSubject
     };
 
     /// <summary>
-    /// Converts a subject to the form of <see cref="CertificateSubject.Format"/>, which itself stays unchanged. A slash
-    /// belongs to a value, as in `CN=host/name`, unless a type and an equals sign follow it.
+    /// Converts a subject to the form of <see cref="CertificateSubject.Format"/>; a subject in that form is unchanged.
+    /// A slash is part of a value, as in <c>CN=host/name</c>, unless a type and an equals sign follow.
     /// </summary>
     public static string Normalize(string subject) => Token().Replace(subject, Normalize);
 

@@ -4,14 +4,14 @@ using Eos.Identity;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>`unix`: the client names a user and proves nothing. Rules about its machine may believe it.</summary>
+/// <summary>The <c>unix</c> method: the client states a user name, which only a host rule can trust.</summary>
 internal sealed class UnixAuthentication : IAuthentication
 {
     public string Name => "unix";
 
     public string Offer(bool isSecure) => Name;
 
-    /// <param name="payload">`unix`, NUL, `user group`, NUL.</param>
+    /// <summary>Reads the user name from the payload: <c>unix</c>, NUL, <c>user group</c>, NUL.</summary>
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
         var parts = Encoding.UTF8.GetString(payload.Span).Split('\0');
@@ -20,7 +20,7 @@ internal sealed class UnixAuthentication : IAuthentication
     }
 }
 
-/// <summary>`host`: the client has an address, and says nothing more.</summary>
+/// <summary>The <c>host</c> method: the client is identified only by its address.</summary>
 internal sealed class HostAuthentication : IAuthentication
 {
     public string Name => "host";
@@ -34,21 +34,21 @@ internal sealed class HostAuthentication : IAuthentication
     ) => Task.FromResult<ClientIdentity?>(ClientIdentity.Nobody);
 }
 
-/// <summary>`ztn`: a token. Clients show it by TLS only.</summary>
-/// <param name="issuers">Null: no tokens of issuers count.</param>
+/// <summary>The <c>ztn</c> method: the client sends a token, over TLS only.</summary>
+/// <param name="issuers">Null if tokens from external issuers are not accepted.</param>
 internal sealed class TokenAuthentication(IssuerTokens? issuers) : IAuthentication
 {
     public string Name => "ztn";
 
     public string? Offer(bool isSecure) => isSecure ? "ztn,0:4096:" : null;
 
-    /// <param name="payload">`ztn`, NUL, 4 bytes, the token's length in 2 bytes, and the token.</param>
+    /// <summary>Reads the payload: <c>ztn</c>, NUL, 4 bytes, a 2-byte token length, and the token.</summary>
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
         const int headLength = 10;
         var token =
             payload.Length > headLength ? Encoding.UTF8.GetString(payload.Span[headLength..]).Split('\0')[0] : "";
-        // a token of others would be refused with each request: the client goes another way
+        // Reject a foreign token at login, so the client tries another method instead of failing every request.
         return SignedToken.IsToken(token) || Macaroon.IsOne(token) || issuers?.KnowsIssuerOf(token) == true
             ? Task.FromResult<ClientIdentity?>(ClientIdentity.Nobody with { Token = token })
             : throw new CredentialException("this is no token of EOS");

@@ -7,8 +7,8 @@ using Org.BouncyCastle.X509;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// Proxy certificates (RFC 3820): a user's own certificate signs a short-lived one, and that perhaps the next. They
-/// count as the user, unless they say that they do less.
+/// Validates chains of proxy certificates (RFC 3820): short-lived certificates signed by the user's certificate or by
+/// another proxy. A proxy authenticates as the user, unless its policy restricts it.
 /// </summary>
 internal static class ProxyChain
 {
@@ -16,10 +16,10 @@ internal static class ProxyChain
     private const string CommonName = "2.5.4.3";
     private const int Longest = 10;
 
-    /// <summary>A proxy is used seconds after it was made, on a machine whose clock may be ahead.</summary>
+    /// <summary>Allows for clock skew: a proxy may be used seconds after another machine created it.</summary>
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(10);
 
-    /// <summary>Both speak for the user; limited ones may not start programs, which nobody does here.</summary>
+    /// <summary>The accepted policies: full, and limited, which only forbids starting jobs (Eos starts none).</summary>
     private static readonly string[] FullRights = ["1.3.6.1.5.5.7.21.1", "1.3.6.1.4.1.3536.1.1.1.9"];
 
     private static readonly string[] KnownExtensions =
@@ -30,11 +30,11 @@ internal static class ProxyChain
         "2.5.29.37", // extended key usage
     ];
 
-    /// <summary>The user's own certificate, which somebody else must believe.</summary>
-    /// <param name="last">The certificate of the key that the client has.</param>
-    /// <param name="all">Those that may have signed it.</param>
-    /// <param name="proxies">Gets the proxies on the way, the last first.</param>
-    /// <exception cref="CredentialException">A proxy was not made by its user, or not for this.</exception>
+    /// <summary>Validates the proxies and returns the user's certificate, which the caller must still verify.</summary>
+    /// <param name="last">The client's leaf certificate.</param>
+    /// <param name="all">The candidate issuers.</param>
+    /// <param name="proxies">Receives the proxies of the chain, leaf first.</param>
+    /// <exception cref="CredentialException">A proxy is invalid or restricted.</exception>
     public static X509Certificate2 FindUser(
         X509Certificate2 last,
         X509Certificate2Collection all,
@@ -85,7 +85,7 @@ internal static class ProxyChain
         }
     }
 
-    /// <param name="below">How many further proxies it has led to.</param>
+    /// <summary>Checks a proxy's policy, and that its path length limit allows <c>below</c> derived proxies.</summary>
     private static void CheckInfo(X509Extension info, int below)
     {
         try

@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// Lets a client show a proxy certificate in one handshake of TLS. .NET has OpenSSL judge each certificate before it
-/// asks the application, and throws at a proxy. OpenSSL takes proxies only with a flag that .NET can't set, so a hook
-/// sets it. The flag must not reach other checks: with it, each user could sign a certificate with a server's name.
+/// Allows proxy certificates in one TLS handshake. .NET has OpenSSL verify each certificate before it calls the
+/// application, and throws on a proxy. OpenSSL accepts proxies only with a flag that .NET can't set, so a hook sets it.
+/// The flag must not affect other verifications: any user could then sign a certificate with a server's name.
 /// </summary>
 internal sealed partial class ProxyHandshake : IDisposable
 {
@@ -20,10 +20,10 @@ internal sealed partial class ProxyHandshake : IDisposable
 
     private ProxyHandshake() { }
 
-    /// <summary>False: the machine has no OpenSSL 3, and a handshake with a proxy fails.</summary>
+    /// <summary>Whether OpenSSL 3 is installed. Without it, a handshake with a proxy certificate fails.</summary>
     public static bool IsSupported => IsHooked.Value;
 
-    /// <summary>Counts for the calling flow of execution, until it is disposed.</summary>
+    /// <summary>Allows proxies in the current async flow until the result is disposed.</summary>
     public static ProxyHandshake Begin() => Current.Value = new ProxyHandshake { _isOver = !IsSupported };
 
     public void Dispose() => _isOver = true;
@@ -40,7 +40,7 @@ internal sealed partial class ProxyHandshake : IDisposable
         }
     }
 
-    /// <summary>OpenSSL calls it on the thread that begins a verification.</summary>
+    /// <summary>Sets the proxy flag. OpenSSL calls this hook on the thread that starts a verification.</summary>
     [UnmanagedCallersOnly]
     private static void Prepare(nint verification, nint value, nint data, int index, CLong number, nint pointer)
     {

@@ -3,10 +3,10 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// What a file of an administrator says, read again when it has changed. A file that is wrong changes nothing; one that
-/// is missing says nothing. The log tells of both, once.
+/// Caches a parsed configuration file and reloads it when it changes. An invalid file leaves the old content in effect;
+/// a missing file clears it. Both cases are logged once.
 /// </summary>
-/// <param name="read">Throws <see cref="InvalidDataException"/> for a file that is wrong.</param>
+/// <param name="read">Parses the file; throws <see cref="InvalidDataException"/> if it is invalid.</param>
 internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger log)
     where T : class
 {
@@ -14,7 +14,7 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
     private (string Target, DateTime Written, long Length, UnixFileMode Mode)? _seen;
     private T? _content;
 
-    /// <summary>Null: there is no such file, or it has never been right.</summary>
+    /// <summary>The parsed content, or null if the file does not exist or has never been valid.</summary>
     public T? Content
     {
         get
@@ -33,7 +33,7 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
         }
     }
 
-    /// <summary>Mounted secrets are symbolic links, which stay as they are when the file behind them changes.</summary>
+    /// <summary>Resolves symbolic links, since a mounted secret's link does not change with the secret.</summary>
     private FileInfo FindTarget()
     {
         var file = new FileInfo(path);
@@ -43,7 +43,7 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return file; // reading it fails too, and logs the reason
+            return file; // Reading the file also fails, and logs the reason.
         }
     }
 

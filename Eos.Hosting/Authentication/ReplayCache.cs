@@ -2,15 +2,14 @@ using Eos.Kernel;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>Remembers credentials for as long as they would count, so that each counts once.</summary>
+/// <summary>Remembers credentials while they are valid, so that each can be used only once.</summary>
 internal sealed class ReplayCache(TimeSpan life)
 {
     private readonly Lock _changing = new();
     private readonly HashSet<string> _seen = [];
     private readonly Queue<(string Credentials, Instant Until)> _order = [];
 
-    /// <summary>False: it has come before.</summary>
-    /// <param name="nonce">What is another in each credential.</param>
+    /// <summary>Records a credential by its unique nonce. Returns false if it has been used before.</summary>
     public bool Add(ReadOnlySpan<byte> nonce, Instant now)
     {
         var credentials = Convert.ToBase64String(nonce);

@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>`sss`: the client has a key that stands in the node's keytab too.</summary>
+/// <summary>The <c>sss</c> method: the client authenticates with a shared key from the node's keytab.</summary>
 internal sealed class SssAuthentication : IAuthentication
 {
     private readonly ReloadedFile<ILookup<long, SssKey>>? _keytab;
     private readonly IClock _clock;
     private readonly ReplayCache _seen = new(2 * SssPacket.Life);
 
-    /// <param name="keytab">Its path; empty: there is none.</param>
+    /// <summary>Creates the method. An empty <paramref name="keytab"/> path means that there is no keytab.</summary>
     public SssAuthentication(string keytab, IClock clock, ILogger log)
     {
         _clock = clock;
@@ -32,7 +32,7 @@ internal sealed class SssAuthentication : IAuthentication
 
     public string Name => "sss";
 
-    /// <summary>Cipher 0, the second version, the life of a credential in seconds, and no keytab of ours.</summary>
+    /// <summary>Returns the offer: cipher 0, version 2, the credential lifetime in seconds, no keytab.</summary>
     public string? Offer(bool isSecure) =>
         _keytab?.Content is { Count: > 0 } ? $"sss,0.+{(int)SssPacket.Life.TotalSeconds}:" : null;
 
@@ -53,7 +53,7 @@ internal sealed class SssAuthentication : IAuthentication
         return new ClientIdentity(Proof.SharedKey, name) { Token = isToken ? packet.Endorsement : "" };
     }
 
-    /// <summary>An address counts before names, which old clients send alone.</summary>
+    /// <summary>Checks that the client is one of the hosts, by address or, for old clients, by name.</summary>
     private static async Task<bool> IsFromAsync(
         IReadOnlyList<string> hosts,
         IPEndPoint client,
@@ -73,7 +73,7 @@ internal sealed class SssAuthentication : IAuthentication
             }
             catch (Exception e) when (e is SocketException or ArgumentException)
             {
-                // a name that nobody has is the name of another machine
+                // A name that does not resolve cannot match the client.
             }
         }
         return false;

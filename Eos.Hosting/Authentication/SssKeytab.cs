@@ -3,22 +3,22 @@ using Eos.Kernel;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>One key of `sss`: whoever has it is its user.</summary>
-/// <param name="User">`anybody` or `allusers`: the client says who it is.</param>
-/// <param name="Expires">Seconds since 1970; 0: never.</param>
+/// <summary>An <c>sss</c> key. Its holder authenticates as the key's user.</summary>
+/// <param name="User">If <c>anybody</c> or <c>allusers</c>, the client chooses the user.</param>
+/// <param name="Expires">Unix time in seconds, or 0 for never.</param>
 internal sealed record SssKey(long Number, string Name, string User, ReadOnlyMemory<byte> Secret, long Expires)
 {
     public bool BelievesClient => User is "anybody" or "allusers";
 
-    /// <summary>A credential counts only from the address that it names, so that nobody else can use it.</summary>
+    /// <summary>Whether credentials are valid only from the address they name, which prevents theft.</summary>
     public bool IsBoundToAddress => !Name.EndsWith('+');
 
     public bool IsExpired(Instant now) => Expires != 0 && Expires <= now.Seconds;
 }
 
 /// <summary>
-/// The keytab of EOS and XRootD, as `xrdsssadmin` and editors write it: a key a line, as
-/// `0 u:daemon g:daemon n:eos N:6927582626958016513 c:1700000000 e:0 f:0 k:00ff…`.
+/// Parses the EOS and XRootD keytab, as written by <c>xrdsssadmin</c> or by hand. Each line is one key: <c>0 u:daemon
+/// g:daemon n:eos N:6927582626958016513 c:1700000000 e:0 f:0 k:00ff…</c>.
 /// </summary>
 internal static class SssKeytab
 {
@@ -26,9 +26,9 @@ internal static class SssKeytab
     private const int ShortestKey = 4,
         LongestKey = 56;
 
-    /// <summary>Keys by their number, which two have that were made in the same second.</summary>
+    /// <summary>Returns the keys by id. Keys created in the same second can share an id.</summary>
     /// <exception cref="InvalidDataException">
-    /// Others may read the file, or a line is wrong. The text names the line, and nothing that stands in it.
+    /// The permissions are too broad, or a line is invalid. The message gives only the line's number, not its content.
     /// </exception>
     public static ILookup<long, SssKey> Read(string path)
     {
@@ -52,7 +52,7 @@ internal static class SssKeytab
         return keys.ToLookup(key => key.Number);
     }
 
-    /// <summary>XRootD's rule: for the owner only; the group may read a file whose name says so.</summary>
+    /// <summary>Applies XRootD's rule: only the owner has access, but the group may read a <c>.grp</c> file.</summary>
     private static void CheckMode(string path)
     {
         if (OperatingSystem.IsWindows())

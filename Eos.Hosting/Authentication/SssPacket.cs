@@ -9,11 +9,11 @@ using Org.BouncyCastle.Crypto.Parameters;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>What a client of `sss` says, by a key of the keytab.</summary>
-/// <param name="Nonce">Another one in each packet.</param>
-/// <param name="Name">The user that it says it is; empty: none.</param>
-/// <param name="Endorsement">What vouches for it beside the key: may be a token.</param>
-/// <param name="Hosts">Where it says to be: addresses with ports, and names.</param>
+/// <summary>The decrypted credentials of an <c>sss</c> client.</summary>
+/// <param name="Nonce">Unique to each packet.</param>
+/// <param name="Name">The user name that the client states, or empty.</param>
+/// <param name="Endorsement">An additional credential, which may be a token.</param>
+/// <param name="Hosts">The client's stated addresses (with ports) and host names.</param>
 internal sealed record SssPacket(
     SssKey Key,
     ReadOnlyMemory<byte> Nonce,
@@ -22,10 +22,10 @@ internal sealed record SssPacket(
     IReadOnlyList<string> Hosts
 )
 {
-    /// <summary>XRootD's: a packet counts for so long.</summary>
+    /// <summary>How long a packet is valid; the same as in XRootD.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromSeconds(13);
 
-    /// <summary>When XRootD's time begins, in seconds since 1970.</summary>
+    /// <summary>XRootD's epoch, in Unix seconds.</summary>
     private const long FirstSecond = 1_222_183_880;
     private const int MaxLength = 20 << 10;
     private const int HeadLength = 16,
@@ -35,13 +35,13 @@ internal sealed record SssPacket(
         ItemsAt = 40,
         SumLength = 4;
 
-    /// <exception cref="CredentialException">It was not made by one of the keys, or not just now.</exception>
+    /// <exception cref="CredentialException">The packet is invalid or expired, or its key is unknown.</exception>
     public static SssPacket Open(ReadOnlySpan<byte> payload, ILookup<long, SssKey> keys, Instant now)
     {
         const byte blowfish = (byte)'0';
         if (payload.Length is < HeadLength + ItemsAt + SumLength or > MaxLength || payload[7] != blowfish)
             throw new CredentialException("this is no proof of sss");
-        var bodyAt = HeadLength + payload[6]; // the name of the key says nothing that its number does not
+        var bodyAt = HeadLength + payload[6]; // Skip the key name; the id identifies the key.
         if (payload.Length < bodyAt + ItemsAt + SumLength)
             throw new CredentialException("the proof breaks off");
         var body = payload[bodyAt..].ToArray();
@@ -58,7 +58,7 @@ internal sealed record SssPacket(
         return ReadItems(key, plain);
     }
 
-    /// <summary>Null: another key has made it.</summary>
+    /// <summary>Returns the plaintext, or null if the body was encrypted with another key.</summary>
     private static byte[]? Decrypt(byte[] body, SssKey key)
     {
         var cipher = new BufferedBlockCipher(new CfbBlockCipher(new BlowfishEngine(), 64));
@@ -75,7 +75,7 @@ internal sealed record SssPacket(
             throw new CredentialException($"the proof was made {age} s ago by the server's clock: check the clocks");
     }
 
-    /// <summary>Each has a type, a length of two bytes, and text that ends with NUL.</summary>
+    /// <summary>Reads the packet's items, each a type byte, a 2-byte length and NUL-terminated text.</summary>
     private static SssPacket ReadItems(SssKey key, byte[] plain)
     {
         const int headLength = 3;

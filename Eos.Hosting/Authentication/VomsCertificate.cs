@@ -5,11 +5,11 @@ using System.Text;
 
 namespace Eos.Host.Authentication;
 
-/// <summary>An attribute certificate (RFC 5755) as a VOMS server makes it. Nothing in it is verified yet.</summary>
-/// <param name="Signed">The bytes that the signature is of.</param>
-/// <param name="HolderName">With <paramref name="HolderSerial"/>: the user's certificate.</param>
-/// <param name="Attributes">As `/atlas/Role=production/Capability=NULL`.</param>
-/// <param name="Signers">The server's certificate, and perhaps those above it.</param>
+/// <summary>A parsed but unverified VOMS attribute certificate (RFC 5755).</summary>
+/// <param name="Signed">The bytes that the signature covers.</param>
+/// <param name="HolderName">With <paramref name="HolderSerial"/>, identifies the user's certificate.</param>
+/// <param name="Attributes">For example, <c>/atlas/Role=production/Capability=NULL</c>.</param>
+/// <param name="Signers">The VOMS server's certificate, and optionally its issuers.</param>
 internal sealed record VomsCertificate(
     ReadOnlyMemory<byte> Signed,
     string Algorithm,
@@ -21,7 +21,7 @@ internal sealed record VomsCertificate(
     X509Certificate2Collection Signers
 )
 {
-    /// <summary>The extension of a proxy that has them.</summary>
+    /// <summary>The OID of the proxy extension that holds attribute certificates.</summary>
     public const string Extension = "1.3.6.1.4.1.8005.100.100.5";
 
     private const string AttributeType = "1.3.6.1.4.1.8005.100.100.4";
@@ -29,7 +29,7 @@ internal sealed record VomsCertificate(
     private const int MaxCertificates = 8;
     private const int MaxAttributeBytes = 1024;
 
-    /// <exception cref="CredentialException">They are malformed, too large, or have a condition.</exception>
+    /// <exception cref="CredentialException">The data is malformed, too large or unsupported.</exception>
     public static IReadOnlyList<VomsCertificate> ReadAll(ReadOnlyMemory<byte> extension)
     {
         try
@@ -56,8 +56,8 @@ internal sealed record VomsCertificate(
         var holder = info.ReadSequence().ReadSequence(Tag(0));
         var holderName = holder.ReadSequence().ReadSequence(Tag(4)).ReadEncodedValue();
         var holderSerial = holder.ReadIntegerBytes();
-        info.ReadEncodedValue(); // the issuer, whom the signature shows
-        info.ReadSequence(); // the algorithm again
+        info.ReadEncodedValue(); // issuer; the signature identifies it
+        info.ReadSequence(); // signature algorithm (repeated)
         info.ReadEncodedValue(); // serial number
         var period = info.ReadSequence();
         var validity = (period.ReadGeneralizedTime(), period.ReadGeneralizedTime());
@@ -81,12 +81,12 @@ internal sealed record VomsCertificate(
         foreach (var attribute in Items(list).Where(one => one.ReadObjectIdentifier() == AttributeType))
         {
             var syntax = attribute.ReadSetOf().ReadSequence();
-            syntax.ReadSequence(Tag(0)); // the server's address
+            syntax.ReadSequence(Tag(0)); // VOMS server address
             for (var values = syntax.ReadSequence(); values.HasData; )
                 attributes.Add(Encoding.UTF8.GetString(values.ReadOctetString()));
         }
 
-        // rules go by the first that they name, and a ticket has little room
+        // Rules use the first matching attribute, and ticket space is limited, so drop the excess.
         var room = MaxAttributeBytes;
         return [.. attributes.TakeWhile(one => (room -= Encoding.UTF8.GetByteCount(one) + 1) >= 0)];
     }

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Authentication;
 
 /// <summary>
-/// The VOMS servers that may say who is in an organisation. `FOLDER/ORGANISATION/*.lsc` names each by two lines: the
-/// subject of its certificate, and that of its authority. The files are read for each login.
+/// Verifies VOMS attributes against the trusted VOMS servers. <c>FOLDER/ORGANISATION/*.lsc</c> lists each server in two
+/// lines: the subjects of its certificate and of its CA. The files are read at every login.
 /// </summary>
 internal sealed class VomsSigners(string folder, ClientAuthorities authorities, IClock clock, ILogger log)
 {
@@ -21,14 +21,14 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
         ["1.2.840.113549.1.1.13"] = HashAlgorithmName.SHA512,
     };
 
-    /// <param name="proxies">Verified, the last first. The first with attributes counts.</param>
+    /// <summary>Returns the valid attributes of the first verified proxy (leaf first) that has any.</summary>
     public IReadOnlyList<string> AttributesOf(X509Certificate2 user, IEnumerable<X509Certificate2> proxies) =>
         proxies.Select(proxy => proxy.Extensions[VomsCertificate.Extension]).OfType<X509Extension>().FirstOrDefault()
             is { } found
             ? AttributesOf(user, found)
             : [];
 
-    /// <summary>The attributes that count. Of others the log tells: their user still has his subject.</summary>
+    /// <summary>Returns the verified attributes. A failure is only logged; the subject stays valid.</summary>
     public IReadOnlyList<string> AttributesOf(X509Certificate2 user, X509Extension found)
     {
         if (!Directory.Exists(folder))
@@ -46,7 +46,7 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
         }
     }
 
-    /// <summary>None for an organisation that has no folder.</summary>
+    /// <summary>Returns the verified attributes, or none if the organisation has no directory.</summary>
     private IReadOnlyList<string> Verify(VomsCertificate certificate, X509Certificate2 user)
     {
         var organisation = certificate.Attributes.Select(OrganisationOf).FirstOrDefault();
@@ -73,7 +73,7 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
 
     private static string OrganisationOf(string attribute) => attribute.Split('/') is ["", var name, ..] ? name : "";
 
-    /// <summary>A file may have several chains, with a line of dashes between.</summary>
+    /// <summary>Checks whether an <c>.lsc</c> file lists the signer. Lines of dashes separate chains.</summary>
     private static bool IsListed(X509Certificate2 signer, string folder)
     {
         var names = (CertificateSubject.Format(signer.SubjectName), CertificateSubject.Format(signer.IssuerName));
@@ -96,7 +96,7 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
             && key.VerifyData(certificate.Signed.Span, certificate.Signature, hash, RSASignaturePadding.Pkcs1);
     }
 
-    /// <summary>The standard names the holder by his authority, and older servers by his own subject.</summary>
+    /// <summary>Checks the holder, which the standard names by its issuer and older servers by its subject.</summary>
     private static bool IsFor(VomsCertificate certificate, X509Certificate2 user)
     {
         var name = CertificateSubject.Format(new X500DistinguishedName(certificate.HolderName.Span));

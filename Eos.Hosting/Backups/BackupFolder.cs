@@ -7,8 +7,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Host;
 
 /// <summary>
-/// The backups of one node in a folder, each a checkpoint in a folder `NODE-TIME`. Whatever else lies there is left
-/// alone, so that nodes can share the folder. A backup gets its name only when it is verified.
+/// Manages a node's backups in a directory, each a checkpoint in a <c>NODE-TIME</c> subdirectory. Other entries are
+/// ignored, so nodes can share the directory. A backup gets its final name only once verified.
 /// </summary>
 internal sealed class BackupFolder(string path, string node, StateSettings state)
 {
@@ -19,12 +19,12 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
 
     private readonly string _prefix = string.Concat(node.Select(c => c is '/' or '\\' or ':' ? '_' : c)) + "-";
 
-    /// <summary>The state of the backup that is being made.</summary>
+    /// <summary>The path of the state file of the backup in progress.</summary>
     public string PartFile => Path.Combine(Part, StateFile);
 
     private string Part => Path.Combine(path, $".{_prefix}part");
 
-    /// <summary>The backups of all nodes. A folder that can't be read has none.</summary>
+    /// <summary>Lists the backups of all nodes. Returns none if the directory can't be read.</summary>
     public static IEnumerable<(string Folder, Instant Made)> ListAll(string path)
     {
         try
@@ -37,12 +37,12 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
         }
     }
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Lists this node's backups, oldest first.</summary>
     public IReadOnlyList<(string Folder, Instant Made)> List() =>
         [.. Enumerate(path).Where(backup => Path.GetFileName(backup.Folder)[..^TimeLength] == _prefix)];
 
-    /// <summary>Makes one, reads it back from its disk, and only then removes the oldest.</summary>
-    /// <exception cref="IOException">It has failed, and nothing of it is left.</exception>
+    /// <summary>Creates a backup, verifies it from disk, and only then removes the oldest backups.</summary>
+    /// <exception cref="IOException">The backup failed and was removed.</exception>
     public async Task<(string Folder, StateVerdict Verdict)> MakeAsync(KvEngine engine, Instant now, int keep)
     {
         Begin();
@@ -60,7 +60,7 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
         }
     }
 
-    /// <summary>Makes an empty folder for a new backup, which only the node's user can enter.</summary>
+    /// <summary>Creates an empty directory for a new backup, accessible only to the node's user.</summary>
     public void Begin()
     {
         StableStorage.CreateFolder(path);
@@ -68,7 +68,7 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
         PrivateFolder.TryClose(Directory.CreateDirectory(Part).FullName);
     }
 
-    /// <param name="copy">Writes the state into a folder, and calls back with the error, if there is one.</param>
+    /// <summary>Writes the backup with <c>copy</c>, which fills a directory and calls back with any error.</summary>
     public async Task WriteAsync(Action<string, Action<SnapshotInfo?, string?>> copy)
     {
         var copied = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -79,7 +79,7 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
 
     public StateVerdict VerifyPart() => Verify(Part, state);
 
-    /// <summary>Verifies the new backup, and gives it its name.</summary>
+    /// <summary>Verifies the new backup and gives it its final name.</summary>
     public (string Folder, StateVerdict Verdict) Finish(Instant now)
     {
         var folder = Path.Combine(path, _prefix + InstanceRows.Date(now, TimeFormat));
@@ -89,11 +89,11 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
         return (folder, verdict);
     }
 
-    /// <summary>Removes what is left of a backup that was not finished.</summary>
+    /// <summary>Removes the remains of an unfinished backup.</summary>
     public void Discard() => Remove(Part);
 
-    /// <summary>Compares all rows with the digest that the backup has of them.</summary>
-    /// <exception cref="IOException">It is damaged.</exception>
+    /// <summary>Checks all rows against the backup's digest.</summary>
+    /// <exception cref="IOException">The backup is damaged.</exception>
     public static StateVerdict Verify(string folder, StateSettings state)
     {
         var file = Path.Combine(folder, StateFile);

@@ -10,12 +10,12 @@ namespace Eos.Host;
 /// <summary>Stores the backups that members without data disks send to this node, in chunks.</summary>
 internal sealed class BackupReceiver(string place, NodeDisks disks, StateSettings state)
 {
-    /// <summary>Only nodes send it: no command of the gateway has this verb.</summary>
+    /// <summary>The verb of a chunk. Only nodes send it; no gateway command uses it.</summary>
     public const string Verb = "receive";
 
     private readonly ConcurrentDictionary<string, BackupFolder> _receiving = new();
 
-    /// <param name="made">Names the backup.</param>
+    /// <summary>Creates the request for one chunk. The time <c>made</c> determines the backup's name.</summary>
     public static Order ChunkOf(string member, Instant made, long size, long offset, ReadOnlySpan<byte> bytes) =>
         new(
             "backup",
@@ -25,8 +25,8 @@ internal sealed class BackupReceiver(string place, NodeDisks disks, StateSetting
             IsFirst: false
         );
 
-    /// <summary>The answer to the last chunk has one line: the folder of the verified backup.</summary>
-    /// <exception cref="IOException">Nothing of the backup is left.</exception>
+    /// <summary>Stores a chunk. The response to the last chunk has one line: the verified backup's directory.</summary>
+    /// <exception cref="IOException">The backup failed and was removed.</exception>
     public Answer Receive(Order order)
     {
         var member = order.Argument(0);

@@ -3,9 +3,9 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>`eos.backup`.</summary>
-/// <param name="Folder">Empty: no schedule, and `eos backup` needs a folder.</param>
-/// <param name="Interval">Zero: no schedule.</param>
+/// <summary>The <c>eos.backup</c> settings.</summary>
+/// <param name="Folder">If empty, no backups to a directory are scheduled.</param>
+/// <param name="Interval">Zero disables scheduled backups.</param>
 internal sealed record BackupSettings(string Folder, TimeSpan Interval, int Keep)
 {
     public bool IsScheduled => Folder.Length > 0 && Interval > TimeSpan.Zero;

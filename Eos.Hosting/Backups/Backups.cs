@@ -9,7 +9,7 @@ using AdminRecord = Eos.Gateway.GatewayProtocol.AdminRecord;
 
 namespace Eos.Host;
 
-/// <summary>The backups of a node that has a member of the group: by its schedule, and by `eos backup`.</summary>
+/// <summary>Runs the backups of a metadata store member, both scheduled and requested by <c>eos backup</c>.</summary>
 internal sealed class Backups(
     NodeInfo self,
     BackupSettings settings,
@@ -23,17 +23,17 @@ internal sealed class Backups(
 {
     private const int JobsRemembered = 16;
 
-    /// <summary>The notes of a node, below its key.</summary>
+    /// <summary>The names of the node's backup status rows, relative to its key.</summary>
     private const string OfFolder = "",
         OfDisks = "disks";
 
-    /// <summary>The gaps between backups on the disks double from this one: a new instance changes fast.</summary>
+    /// <summary>The first interval of data disk backups, which then doubles. New instances change fast.</summary>
     private static readonly TimeSpan FirstGap = TimeSpan.FromMinutes(1);
 
-    /// <summary>How often the disk with the newest backup is checked to be still in service.</summary>
+    /// <summary>How often to check that the disk with the newest backup is still in service.</summary>
     private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>An order is answered after this time, also if its job goes on.</summary>
+    /// <summary>The max time to wait before responding to a command whose job is still running.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan LongestPauseAfterFailure = TimeSpan.FromMinutes(10),
@@ -48,15 +48,15 @@ internal sealed class Backups(
 
     private string Key => $"{BackupNote.Prefix}{self.Place}/";
 
-    /// <summary>Forgets the backups of a node that is gone.</summary>
+    /// <summary>Deletes the backup status rows of a removed node.</summary>
     public static Task ForgetAsync(GroupRows rows, NodeInfo node) =>
         rows.ChangeAsync($"{BackupNote.Prefix}{node.Place}/", notes =>
             notes.SetItem(OfFolder, null).SetItem(OfDisks, null)
         );
 
     /// <summary>
-    /// `backup [FOLDER]` and `backup verify [FOLDER]`. While the job runs, the answer is a record with `running`, and
-    /// the order is repeated with the same option `job`.
+    /// Runs <c>backup [FOLDER]</c> or <c>backup verify [FOLDER]</c>. While the job runs, the response has a
+    /// <c>running</c> record, and the caller repeats the command with the same <c>job</c> option.
     /// </summary>
     public async Task<Answer> RunAsync(Order order)
     {
@@ -70,7 +70,7 @@ internal sealed class Backups(
             : new Answer(self.Place, [AdminRecord.Empty.Add("running", self.Place)], []);
     }
 
-    /// <summary>Begins a backup if the schedule has one due.</summary>
+    /// <summary>Runs a backup to the configured directory if one is due.</summary>
     public async Task KeepScheduleAsync()
     {
         if (_due is null)
@@ -94,7 +94,7 @@ internal sealed class Backups(
         }
     }
 
-    /// <summary>Begins a backup on the data disks if one is due. They need no setting.</summary>
+    /// <summary>Runs a backup to the data disks if one is due. These backups need no configuration.</summary>
     public async Task KeepDiskScheduleAsync()
     {
         var now = clock.Now;
@@ -157,11 +157,11 @@ internal sealed class Backups(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return Instant.Epoch; // the backup that is due then tells of it
+            return Instant.Epoch; // This makes a backup due, which reports the error.
         }
     }
 
-    /// <summary>Jobs run one after the other.</summary>
+    /// <summary>Queues a job after all earlier jobs, or returns the existing job with this id.</summary>
     private Task<Answer> Begin(string id, Func<Task<Answer>> work)
     {
         lock (_lock)
@@ -220,7 +220,7 @@ internal sealed class Backups(
         }
     }
 
-    /// <summary>A follower has all that the group has acknowledged when it has an entry that is written now.</summary>
+    /// <summary>Writes a log entry and waits until this member has it, and thus every acknowledged change.</summary>
     private async Task CatchUpAsync()
     {
         var written = await rows.NextVersionAsync();
@@ -272,7 +272,7 @@ internal sealed class Backups(
             .Add("entry", backup.Verdict.At.Position.Index.Value)
             .Add("digest", backup.Verdict.Digest);
 
-    /// <summary>A node that has neither a backup nor a failure has no row.</summary>
+    /// <summary>Updates a backup status row. The row is deleted if it records neither a backup nor a failure.</summary>
     private Task NoteAsync(string kind, Func<BackupNote, BackupNote> change) => rows.ChangeAsync(Key, notes =>
         {
             var after = change(notes.GetValueOrDefault(kind) is { } text ? BackupNote.Parse(text) : FirstNote(kind));

@@ -8,10 +8,10 @@ using static Eos.Admin.NodeAdminProtocol;
 namespace Eos.Host;
 
 /// <summary>
-/// Writes a member's state, without secrets, to a data disk: to one of its own node, or else to one of another node.
+/// Backs up a member's state, without secrets, to a data disk of its own node or else of another node.
 /// </summary>
-/// <param name="memberFolder">Has the member's files.</param>
-/// <param name="disks">Null: the node does not have the role fst.</param>
+/// <param name="memberFolder">The directory of the member's files.</param>
+/// <param name="disks">Null if the node does not have the fst role.</param>
 internal sealed class DiskBackupWriter(
     ActorSystem system,
     NodeRoster roster,
@@ -23,19 +23,19 @@ internal sealed class DiskBackupWriter(
 {
     private const int ChunkBytes = 256 << 10;
 
-    /// <summary>The receiver verifies the whole backup before it answers the last chunk.</summary>
+    /// <summary>Sets the last chunk's timeout: the receiver verifies the whole backup before it replies.</summary>
     private const int MinVerifiedBytesPerSecond = 5 << 20;
 
     private static readonly TimeSpan ChunkTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The format of the instance allows such backups, and it has data disks.</summary>
+    /// <summary>Whether the instance has data disks and its format level allows backups on them.</summary>
     public bool IsEnabled =>
         roster.Last.Format >= Levels.VerifiedMetadata && roster.Last.NodeInfos.Any(info => info.DataPlace.Length > 0);
 
-    /// <summary>The backups of this member on the disks of its own node.</summary>
+    /// <summary>Lists this member's backups on the local disks.</summary>
     public IEnumerable<string> ListLocal() => Local?.List().Select(backup => backup.Folder) ?? [];
 
-    /// <summary>Whether a backup's disk has failed or takes no files, while another disk of this node does.</summary>
+    /// <summary>Checks whether a backup's disk is no longer writable while another local disk is.</summary>
     public bool IsAtRisk(BackupNote backup) =>
         backup.Node == roster.Self.Name
         && disks is not null
@@ -44,10 +44,10 @@ internal sealed class DiskBackupWriter(
 
     private DiskBackups? Local => disks is { Running.Count: > 0 } ? new(disks, roster.Self.Name, state) : null;
 
-    /// <summary>An upper bound of the size of a backup.</summary>
+    /// <summary>An upper bound on the size of a backup, in bytes.</summary>
     private long StateSize => new DirectoryInfo(memberFolder).EnumerateFiles("state.db*").Sum(file => file.Length);
 
-    /// <exception cref="IOException">It has failed, and the earlier backups are as they were.</exception>
+    /// <exception cref="IOException">The backup failed; earlier backups are unchanged.</exception>
     public async Task<MadeBackup> MakeAsync(Instant now)
     {
         var local = Local;
@@ -78,7 +78,7 @@ internal sealed class DiskBackupWriter(
         return folder;
     }
 
-    /// <summary>Each member begins with another node, so that the backups of a group lie on several machines.</summary>
+    /// <summary>Sends the backup to another node. Members start at different nodes to spread the backups.</summary>
     private async Task<MadeBackup> SendAsync(BackupFolder folder, Instant now)
     {
         var verdict = folder.VerifyPart();
@@ -104,7 +104,7 @@ internal sealed class DiskBackupWriter(
         throw failure;
     }
 
-    /// <returns>The folder of the backup on that node.</returns>
+    /// <summary>Sends the file in chunks and returns the backup's directory on the receiving node.</summary>
     private async Task<string> SendAsync(NodeInfo node, string file, Instant now)
     {
         var self = ((ExtendedActorSystem)system).Provider.DefaultAddress;
@@ -131,5 +131,5 @@ internal sealed class DiskBackupWriter(
     }
 }
 
-/// <param name="Node">The name of the node that has the folder.</param>
+/// <summary>A completed backup, with the name of the node that stores it.</summary>
 internal sealed record MadeBackup(string Node, string Folder, StateVerdict Verdict);

@@ -5,17 +5,17 @@ using Eos.Kv;
 namespace Eos.Host;
 
 /// <summary>
-/// The backups of one member on the data disks of this node. They lie in a folder of their own, which no filesystem
-/// looks at. Its methods throw <see cref="IOException"/>.
+/// Manages one member's backups on the local data disks, in a directory that the filesystems ignore. Methods throw
+/// <see cref="IOException"/> on failure.
 /// </summary>
-/// <param name="member">The name of the node whose metadata they are.</param>
+/// <param name="member">The name of the node whose metadata is backed up.</param>
 internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings state)
 {
     public const string FolderName = ".eosbackup";
 
     private const int Keep = 2;
 
-    /// <summary>The newest backup of any member; null: the disks have none that can be listed.</summary>
+    /// <summary>Returns the directory of the newest backup of any member, or null if none can be listed.</summary>
     public static string? FindNewest(IEnumerable<string> roots) =>
         roots
             .SelectMany(root => BackupFolder.ListAll(Path.Combine(root, FolderName)))
@@ -23,13 +23,13 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
             .Select(backup => backup.Folder)
             .LastOrDefault();
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>Lists the member's backups, oldest first.</summary>
     public IReadOnlyList<(string Folder, Instant Made)> List() =>
         [.. disks.Booted.SelectMany(disk => FolderOn(disk).List()).OrderBy(backup => backup.Made)];
 
     /// <summary>
-    /// Begins a backup on a disk that keeps as much free as it takes, beside its headroom. It avoids the disk of the
-    /// newest backup, so that one dead disk does not take both.
+    /// Starts a backup on a disk with twice <paramref name="size"/> free beyond its headroom. Avoids the disk of the
+    /// newest backup, so that one disk failure does not lose both.
     /// </summary>
     public BackupFolder Begin(long size)
     {
@@ -47,12 +47,12 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
         return folder;
     }
 
-    /// <summary>Verifies the backup, and only then removes all but the one before it.</summary>
+    /// <summary>Verifies the new backup, and only then removes all older backups except the latest.</summary>
     public (string Folder, StateVerdict Verdict) Finish(BackupFolder folder, Instant now)
     {
         var made = folder.Finish(now);
 
-        // One that a wrong clock has dated in the future goes first.
+        // Backups that a wrong clock dated in the future are removed first.
         var others = List().Where(backup => backup.Folder != made.Folder).OrderBy(backup => backup.Made <= now);
         foreach (var old in others.SkipLast(Keep - 1))
             Directory.Delete(old.Folder, recursive: true);

@@ -8,10 +8,10 @@ using Eos.Roster;
 
 namespace Eos.Host;
 
-/// <summary>What a backup on a data disk leaves out: every configuration row that may hold a credential.</summary>
+/// <summary>Removes credentials from the configuration rows of backups that are stored on data disks.</summary>
 internal static class SecretRows
 {
-    /// <summary>The change log repeats the values that were set.</summary>
+    /// <summary>The prefixes of omitted rows. The change log is omitted because it repeats setting values.</summary>
     private static readonly string[] Prefixes =
     [
         CapabilityKeyBook.Key,
@@ -21,7 +21,7 @@ internal static class SecretRows
         InstanceRows.Log,
     ];
 
-    /// <summary>The value of a row without its secrets; null: the whole row is one.</summary>
+    /// <summary>Returns a row's value without its secrets, or null if the whole row is secret.</summary>
     public static string? Redact(string row, string value)
     {
         if (Prefixes.Any(prefix => row.StartsWith(prefix, StringComparison.Ordinal)))

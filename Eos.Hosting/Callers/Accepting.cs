@@ -2,13 +2,13 @@ using System.Net.Sockets;
 
 namespace Eos.Host.Callers;
 
-/// <summary>Keeps a port open while connections can't be accepted, as with too many open files.</summary>
+/// <summary>Retries failed socket accepts, for example when there are too many open files.</summary>
 internal static class Accepting
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The next connection.</summary>
-    /// <param name="warn">Is told of the first failure in a row.</param>
+    /// <summary>Accepts the next connection.</summary>
+    /// <param name="warn">Called for the first of consecutive failures.</param>
     public static async Task<Socket> NextAsync(
         Func<CancellationToken, ValueTask<Socket>> accept,
         Action<string> warn,

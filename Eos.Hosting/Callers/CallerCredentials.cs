@@ -3,28 +3,28 @@ using Eos.Host.Authentication;
 
 namespace Eos.Host.Callers;
 
-/// <summary>Holds what an endpoint knows about a caller, and what the caller asks for in one request.</summary>
-/// <param name="Protocol">The name that rules use for an unauthenticated caller: `unix`, `http` or `https`.</param>
+/// <summary>The credentials and options that an endpoint received from a caller for one request.</summary>
+/// <param name="Protocol">The name that rules use for an anonymous caller: unix, http or https.</param>
 /// <param name="Host">The caller's address.</param>
 /// <param name="Identity">The identity that the login or the TLS handshake authenticated.</param>
 internal sealed record CallerCredentials(string Protocol, string Host, ClientIdentity Identity)
 {
-    /// <summary>The token of this request, which counts instead of the login's. Empty: none.</summary>
+    /// <summary>The request's token, which overrides the login's token, or empty.</summary>
     public string Token { get; init; } = "";
 
-    /// <summary>`user:password`, which counts instead of <see cref="Identity"/>. Empty: none.</summary>
+    /// <summary>The <c>user:password</c> pair, which overrides <see cref="Identity"/>, or empty.</summary>
     public string Login { get; init; } = "";
 
-    /// <summary>The key of a gateway, which a rule maps to a user. Empty: none.</summary>
+    /// <summary>The key of a trusted proxy host, which a rule maps to a user, or empty.</summary>
     public string Key { get; init; } = "";
 
-    /// <summary>The locks of WebDAV that the request names, with blanks between.</summary>
+    /// <summary>The ids of the WebDAV locks that the request names, separated by spaces.</summary>
     public string LockIds { get; init; } = "";
 
-    /// <summary>The application, for statistics and limits. Empty: the node's default.</summary>
+    /// <summary>The application name for statistics and limits, or empty for the node's default.</summary>
     public string App { get; init; } = "";
 
-    /// <summary>As whom the caller wants to act; null: as itself.</summary>
+    /// <summary>The id that the caller asks to act as, or null to act as itself.</summary>
     public uint? RoleUid { get; init; }
 
     /// <inheritdoc cref="RoleUid"/>
@@ -33,7 +33,7 @@ internal sealed record CallerCredentials(string Protocol, string Host, ClientIde
     /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.Grant"/>
     public Api.GrantQuery? Grant { get; init; }
 
-    /// <summary>An address as rules write it: one of IPv4 is the same at a port that listens for IPv6 too.</summary>
+    /// <summary>Formats an address for rule matching. An IPv4-mapped IPv6 address is written as IPv4.</summary>
     public static string HostOf(IPAddress address) =>
         (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
 }

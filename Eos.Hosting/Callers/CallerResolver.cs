@@ -6,14 +6,14 @@ using Eos.Identity;
 namespace Eos.Host.Callers;
 
 /// <summary>
-/// Turns what a port has seen of a caller into what the gateway is told, the same for all protocols. The gateway maps
-/// it to a user. A caller without credentials is nobody, unless a token or a rule about its machine says more.
+/// Converts a caller's credentials, for any protocol, to the claim that the gateway maps to a user. A caller without
+/// credentials is <c>nobody</c>, unless a token or a host rule applies.
 /// </summary>
-/// <param name="tickets">Null: credentials are ignored.</param>
-/// <param name="issuers">Null: no tokens of issuers count.</param>
+/// <param name="tickets">Null if credentials are ignored.</param>
+/// <param name="issuers">Null if tokens from external issuers are not accepted.</param>
 internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuers = null)
 {
-    /// <summary>The claim of the client that the ports share. Without a credential it is nobody's.</summary>
+    /// <summary>The claim of the client that all endpoints share. Without credentials it is anonymous.</summary>
     public static GatewayProtocol.Claim PortClaim { get; } =
         GatewayProtocol.Claim.Nobody with
         {
@@ -21,7 +21,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
             Door = "http",
         };
 
-    /// <summary>A client that acts for the caller over the link of the node's own.</summary>
+    /// <summary>Returns a client that acts as the caller over the connection of the node's own client.</summary>
     public EosClient ClientFor(EosClient node, CallerCredentials credentials)
     {
         var identity = credentials.Identity;
@@ -51,17 +51,17 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
         if (identity.Credentials == Proof.None || tickets is null)
             return node.As(claim);
 
-        // Tickets expire, and a command may take longer: each request gets a new one.
+        // A command may outlast a ticket, so each request gets a new ticket.
         return node.As(claim with { Uid = identity.User.Uid }, next => next with { Ticket = TicketFor(credentials) });
     }
 
-    /// <summary>A client of root, for what a port keeps below `proc` on its own account.</summary>
+    /// <summary>Returns a root client, which an endpoint uses for its own data under <c>proc</c>.</summary>
     public static EosClient OwnClient(EosClient node, string app) => node.As(new(0, 0, "root", "localhost", app));
 
-    /// <summary>The node's signature that it has seen the credential. Empty: credentials are ignored.</summary>
+    /// <summary>Returns a signed ticket for the caller's credentials, or empty if credentials are ignored.</summary>
     public string TicketFor(CallerCredentials credentials) => tickets?.Sign(Unsigned(credentials)) ?? "";
 
-    /// <summary>What a ticket for the caller says, but for its end.</summary>
+    /// <summary>Returns the caller's ticket without a signature or expiry time.</summary>
     public static Ticket Unsigned(CallerCredentials credentials)
     {
         var identity = credentials.Identity;

@@ -8,8 +8,8 @@ using Eos.Kernel;
 namespace Eos.Host.Callers;
 
 /// <summary>
-/// Serves the command line without the cluster key, over any connection that has proved its caller. Each request must
-/// carry a ticket that a node has given to that caller. One with another's ticket, or with none, goes no further.
+/// Serves CLI clients that have no cluster key, over any authenticated connection. Each request must carry a ticket
+/// that a node issued to the connection's caller; other requests are rejected.
 /// </summary>
 internal sealed class ClientConversations(
     ActorSystem system,
@@ -21,17 +21,17 @@ internal sealed class ClientConversations(
 {
     private const int MaxWaiting = 1024;
 
-    /// <summary>The largest request of a caller who has proved nothing, in bytes.</summary>
+    /// <summary>The max size of a request from an unauthenticated caller, in bytes.</summary>
     private const int MaxAnonymous = 256 << 10;
 
     private readonly CallerResolver _callers = new(new TicketSigner(keys.Signing, ticketLife, clock));
 
-    /// <summary>Returns when the client has closed.</summary>
-    /// <param name="tooMany">Why the connection is refused; null: it is served.</param>
-    /// <exception cref="InvalidDataException">The client has sent what no client says.</exception>
+    /// <summary>Serves a connection until the client closes it.</summary>
+    /// <param name="tooMany">The error with which to reject all requests, or null.</param>
+    /// <exception cref="InvalidDataException">The client sent an unexpected message.</exception>
     public async Task RunAsync(Stream stream, CallerCredentials caller, string? tooMany, CancellationToken cancel)
     {
-        // who has an answer begins its write, which does not block: to wake another thread costs more
+        // The thread that has a response starts the non-blocking write; waking another thread costs more.
         var frames = Channel.CreateBounded<byte[]>(
             new BoundedChannelOptions(MaxWaiting) { SingleReader = true, AllowSynchronousContinuations = true }
         );
@@ -80,7 +80,7 @@ internal sealed class ClientConversations(
         }
     }
 
-    /// <summary>A new ticket before the last expires, and when its key is replaced.</summary>
+    /// <summary>Sends a new ticket before the last one expires, and whenever the signing key changes.</summary>
     private async Task RenewAsync(CallerCredentials caller, ChannelWriter<byte[]> frames, CancellationToken cancel)
     {
         while (true)
@@ -93,7 +93,7 @@ internal sealed class ClientConversations(
 
     private byte[] TicketFor(CallerCredentials caller) => SocketFrames.OfTicket(_callers.TicketFor(caller));
 
-    /// <summary>Null: the request is that of the caller at the other end.</summary>
+    /// <summary>Returns an error unless the request's ticket and protocol match the connection's caller.</summary>
     private Refusal? Check(GatewayProtocol.Claim claim, CallerCredentials caller)
     {
         var (ticket, refusal) = keys.Open(claim.Ticket, clock.Now);
@@ -102,13 +102,13 @@ internal sealed class ClientConversations(
         if (ticket != CallerResolver.Unsigned(caller) with { Expires = ticket.Expires })
             return new Refusal(Errno.NotPermitted, "the ticket is another's");
 
-        // Rules about tokens and gateways go by the protocol that a request names.
+        // Rules for tokens and trusted proxy hosts rely on the protocol that a request states.
         return caller.Identity.Credentials == Proof.UnixSocket || claim.Door == caller.Protocol
             ? null
             : new Refusal(Errno.NotPermitted, $"the request has come by {caller.Protocol}, and names another way");
     }
 
-    /// <summary>Where the gateway's answers to one connection go. A client that takes nothing is let go.</summary>
+    /// <summary>Queues the gateway's responses for one connection. Disconnects a client that stops reading.</summary>
     private sealed class Answers : ReceiveActor
     {
         public Answers(ChannelWriter<byte[]> frames) =>
@@ -119,7 +119,7 @@ internal sealed class ClientConversations(
             });
     }
 
-    /// <summary>A producer, not an expression: one is made for every connection.</summary>
+    /// <summary>Creates the per-connection actor without the cost of expression-based <c>Props</c>.</summary>
     private sealed class Producer(Func<ActorBase> make) : IIndirectActorProducer
     {
         public Type ActorType => typeof(Answers);

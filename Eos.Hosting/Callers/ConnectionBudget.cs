@@ -5,20 +5,20 @@ using Eos.Kernel;
 namespace Eos.Host.Callers;
 
 /// <summary>
-/// How many connections a node keeps, and how they are shared. A caller gets another one only while it has fewer than
-/// are free. So one caller gets half at most, the next half of the rest, and there is room for a newcomer.
+/// Limits a node's connections and shares them fairly. A caller gets another connection only while it holds fewer than
+/// remain free. One caller thus gets at most half, the next half of the rest, and so on.
 /// </summary>
-/// <param name="max">Connections of all callers together.</param>
-/// <param name="within">A larger budget in which each connection counts too; null: none.</param>
+/// <param name="max">The limit for all callers together.</param>
+/// <param name="within">A parent budget that also counts each connection, or null.</param>
 internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null)
 {
-    /// <summary>Refused connections that stay open to be told why. Further ones are closed at once.</summary>
+    /// <summary>The max rejected connections kept open to receive the error. Others are closed at once.</summary>
     public const int MaxRefusals = 16;
 
-    /// <summary>The memory that a connection takes, without its files.</summary>
+    /// <summary>The memory that one connection uses, excluding its open files, in bytes.</summary>
     private const long BytesOfOne = 64 << 10;
 
-    /// <summary>How long a refused connection stays open.</summary>
+    /// <summary>How long a rejected connection stays open.</summary>
     public static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -26,11 +26,11 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
     private long _total;
     private int _refusals;
 
-    /// <summary>For all ports of the process. Files, and links to other nodes, need the rest of the limits.</summary>
+    /// <summary>The process-wide budget, which leaves capacity for files and cluster connections.</summary>
     public static ConnectionBudget OfProcess { get; } =
         new(Math.Min((ProcessLimits.OpenFiles / 3) - MaxRefusals, ProcessLimits.Memory / 8 / BytesOfOne));
 
-    /// <summary>A user who has proved who it is; null: the caller is known by its address only.</summary>
+    /// <summary>Returns the name of an authenticated caller, or null if only its address is known.</summary>
     public static string? NameOf(ClientIdentity identity) =>
         identity.Credentials switch
         {
@@ -39,8 +39,8 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
             _ => $"uid {identity.User.Uid}",
         };
 
-    /// <summary>Counts a new connection until the lease is disposed. Null: close it at once.</summary>
-    /// <param name="caller">An address, or what <see cref="NameOf"/> gives.</param>
+    /// <summary>Counts a connection until its lease is disposed. Returns null if it must be closed at once.</summary>
+    /// <param name="caller">An address, or the result of <see cref="NameOf"/>.</param>
     public Lease? Admit(string caller)
     {
         if (Take(caller) is not { } refusal)
@@ -50,7 +50,7 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
 
     private ConnectionBudget Outermost => within?.Outermost ?? this;
 
-    /// <summary>Null: the connection is counted; else why not.</summary>
+    /// <summary>Counts a connection and returns null, or returns the reason for rejecting it.</summary>
     private string? Take(string caller)
     {
         lock (_lock)
@@ -87,14 +87,14 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
         }
     }
 
-    /// <summary>The place of one connection. Not thread-safe.</summary>
-    /// <param name="caller">For whom it counts; null: it counts among the refused ones.</param>
+    /// <summary>One connection's slot in the budget. Not thread-safe.</summary>
+    /// <param name="caller">The caller that is charged, or null for a rejected connection.</param>
     internal sealed class Lease(ConnectionBudget budget, string? caller, string? refusal) : IDisposable
     {
-        /// <summary>Null: it is served. Else it is told this, and closed after <see cref="RefusalTime"/>.</summary>
+        /// <summary>The error to send before closing after <see cref="RefusalTime"/>, or null if accepted.</summary>
         public string? Refusal => refusal;
 
-        /// <summary>The caller has proved who it is: the connection counts for that user, or is refused.</summary>
+        /// <summary>Charges the connection to the authenticated user, or rejects it at that user's limit.</summary>
         public void MoveTo(ClientIdentity identity)
         {
             if (refusal is not null || NameOf(identity) is not { } user || user == caller)

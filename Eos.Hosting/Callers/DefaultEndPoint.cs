@@ -5,21 +5,21 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Eos.Host.Callers;
 
-/// <summary>Where a port listens.</summary>
-/// <param name="setting">The key that chooses the port.</param>
+/// <summary>A listening address with an optional fallback port.</summary>
+/// <param name="setting">The key of the port setting.</param>
 /// <param name="defaultPort">
-/// The port of nodes that do not choose. Several may run on one machine: it is given up for any free one.
-/// Null: it has no such default.
+/// The default port, or null. If it is in use, for example by another node on the same machine, any free port is used
+/// instead.
 /// </param>
 internal sealed class DefaultEndPoint(IPAddress address, int port, string setting, int? defaultPort = null)
     : IPEndPoint(address, port)
 {
-    /// <summary>The key that chooses the address.</summary>
+    /// <summary>The key of the bind address setting.</summary>
     public string BindSetting { get; init; } = "eos.http.bind";
 
-    /// <param name="fallsBack">Whether any port gives way, not only the default one.</param>
-    /// <exception cref="EosException">EBUSY: another process has the port that was chosen.</exception>
-    /// <exception cref="IOException">The same for a port without such a default.</exception>
+    /// <summary>Starts listening. With <c>fallsBack</c>, even a non-default port falls back to a free one.</summary>
+    /// <exception cref="EosException">EBUSY: the configured port is in use.</exception>
+    /// <exception cref="IOException">The port is in use and has no default.</exception>
     public Socket Listen(bool fallsBack)
     {
         try
@@ -45,7 +45,7 @@ internal sealed class DefaultEndPoint(IPAddress address, int port, string settin
         }
     }
 
-    /// <summary>Two processes may bind one port; only one of them can listen.</summary>
+    /// <summary>Binds and listens. Two processes may both bind a port, but only one can listen on it.</summary>
     private static Socket Listen(EndPoint place)
     {
         var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(place);

@@ -4,11 +4,11 @@ using Eos.Kernel;
 
 namespace Eos.Host.Callers;
 
-/// <summary>By what a port signs and checks the tickets of its connections.</summary>
-/// <param name="Replaced">Ends when another key signs than now.</param>
+/// <summary>The keys with which an endpoint signs and verifies connection tickets.</summary>
+/// <param name="Replaced">Returns a task that completes when the signing key changes.</param>
 internal sealed record TicketKeys(Func<byte[]> Signing, Func<string, Instant, TicketCheck> Open, Func<Task> Replaced)
 {
-    /// <summary>Keys that `eos key rotate` changes.</summary>
+    /// <summary>Returns keys that follow <c>eos key rotate</c>.</summary>
     public static TicketKeys Of(SigningKeys signing) =>
         new(
             () => SignedTicket.KeyOf(signing.Keys.Current),
@@ -16,7 +16,7 @@ internal sealed record TicketKeys(Func<byte[]> Signing, Func<string, Instant, Ti
             () => signing.Replaced
         );
 
-    /// <summary>One key, of whose changes nobody tells.</summary>
+    /// <summary>Returns a single key without change notifications.</summary>
     public static TicketKeys Of(Func<byte[]> key)
     {
         var never = new TaskCompletionSource().Task;

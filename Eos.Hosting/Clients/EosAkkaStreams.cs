@@ -46,8 +46,8 @@ public static class EosAkkaStreams
     }
 
     /// <summary>
-    /// Returns a sink that stores a file when its stream completes, and nothing if the stream fails. Its task ends when
-    /// the file is durable.
+    /// Returns a sink that stores a file when its stream completes, and nothing if the stream fails. Its task completes
+    /// when the file is durable.
     /// </summary>
     /// <param name="client">The client.</param>
     /// <param name="path">The path of the file, which is replaced if it exists.</param>
@@ -63,9 +63,9 @@ public static class EosAkkaStreams
         return Sink.FromGraph(new UploadSink(() => client.CreateAsync(path, options)));
     }
 
-    /// <summary>Returns a source of the changes below a directory of a tree. It never completes.</summary>
+    /// <summary>Returns a source of the changes under a directory in a tree. It never completes.</summary>
     /// <param name="client">The client.</param>
-    /// <param name="path">The top of a tree, or a directory in it.</param>
+    /// <param name="path">The root of a tree, or a directory in it.</param>
     /// <param name="since">A cursor, <c>oldest</c>, or an empty string for the changes from now on.</param>
     public static Source<TreeChange, NotUsed> ChangeSource(this EosClient client, string path, string since = "")
     {

@@ -9,9 +9,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Provides the files below a directory, for example to ASP.NET Core's static file middleware. Versions, unfinished
-/// uploads, files that the client may not see and symbolic links that leave the directory do not exist for it. Its
-/// methods block until a node responds, and throw <see cref="EosException"/> if none does or the directory is refused.
+/// Provides the files under a directory, for example to ASP.NET Core's static file middleware. It hides versions,
+/// unfinished uploads, inaccessible files and symbolic links that leave the directory. Its methods block until a node
+/// responds, and throw <see cref="EosException"/> if none does or access to the directory is denied.
 /// </summary>
 public sealed class EosFileProvider : IFileProvider
 {
@@ -59,14 +59,14 @@ public sealed class EosFileProvider : IFileProvider
         }
         catch (EosException error) when (IsMissing(error))
         {
-            // If the directory itself is refused, the credentials are wrong, which must not look like a missing file.
+            // If access to the root is denied too, the credentials are wrong; do not report a missing file.
             if (error.Why != Errno.NoEntry)
                 await StatAsync($"{_root}/");
             return null;
         }
     }
 
-    /// <summary>The contents of a hard link lie anywhere, so its name and its directory decide.</summary>
+    /// <summary>Checks whether an entry is under the root. For a hard link, checks the link's own path.</summary>
     private async Task<bool> IsInsideAsync(Status found)
     {
         var real = found.RealPath;
@@ -106,12 +106,12 @@ public sealed class EosFileProvider : IFileProvider
         public string? PhysicalPath => null;
         public DateTimeOffset LastModified => entry.Attributes.Times.Modified.ToDateTimeOffset();
 
-        /// <summary>Length and time may be in headers already, so another version is an error.</summary>
+        /// <summary>Opens the file. Fails if it changed, since its length and time may already be in headers.</summary>
         public Stream CreateReadStream() =>
             Blocking.Run(() => DownloadStream.OpenAsync(client, path, entry, CancellationToken.None));
     }
 
-    /// <summary>The entries are read page by page, and only if they are enumerated.</summary>
+    /// <summary>A directory listing that is read lazily, one page at a time.</summary>
     private sealed class Contents(EosFileProvider provider, string subpath, string path) : IDirectoryContents
     {
         public bool Exists => true;

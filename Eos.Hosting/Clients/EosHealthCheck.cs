@@ -4,9 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Eos.Hosting;
 
-/// <summary>
-/// Checks that a client can work. Problems within the instance are no reason to restart an application.
-/// </summary>
+/// <summary>Checks that a client can reach Eos. Problems in the instance only degrade the result.</summary>
 internal sealed class EosHealthCheck(EosClient client) : IHealthCheck
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -35,7 +33,7 @@ internal sealed class EosHealthCheck(EosClient client) : IHealthCheck
         }
     }
 
-    /// <summary>None for a caller who may not ask.</summary>
+    /// <summary>Returns the problems that <c>eos health</c> reports, or none if the caller lacks permission.</summary>
     private async Task<List<string>> FindProblemsAsync(CancellationToken cancel)
     {
         try

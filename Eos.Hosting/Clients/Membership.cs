@@ -6,7 +6,7 @@ namespace Eos.Hosting;
 /// <summary>Reads the membership of the application's cluster.</summary>
 internal static class Membership
 {
-    /// <summary>The members that are up and have the role, the oldest first. All have the empty role.</summary>
+    /// <summary>Returns the members that are up and have the role, oldest first. An empty role matches all.</summary>
     public static List<Member> WithRole(ActorSystem system, string role) =>
         [
             .. Cluster

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Hosting;
 
-/// <summary>The gateway of the node in this process. It comes late, and is another one after each restart.</summary>
+/// <summary>Tracks the in-process node's gateway, which starts late and is replaced at each restart.</summary>
 /// <param name="start">Starts the node, unless it has been started.</param>
 internal sealed class NodeGateway(Action start)
 {
@@ -13,7 +13,7 @@ internal sealed class NodeGateway(Action start)
     private volatile Running? _running;
     private volatile string? _closedBecause;
 
-    /// <summary>Ends when the gateway serves for the first time, or never will.</summary>
+    /// <summary>A task that completes when the gateway first serves or is closed for good.</summary>
     public Task Opened => _opened.Task;
 
     public ActorSystem? System => _running?.System;
@@ -26,7 +26,7 @@ internal sealed class NodeGateway(Action start)
         _opened.TrySetResult();
     }
 
-    /// <summary>Requests fail with this text from now on.</summary>
+    /// <summary>Makes all further requests fail with the given reason.</summary>
     public void Close(string reason)
     {
         _closedBecause ??= reason;
@@ -35,7 +35,7 @@ internal sealed class NodeGateway(Action start)
 
     public IGatewayTransport Connect() => new Transport(this);
 
-    /// <summary>A hosted service may need Eos before Akka.Hosting has started its actors.</summary>
+    /// <summary>Starts the node and waits: a hosted service may need Eos before Akka.Hosting starts it.</summary>
     private async ValueTask WaitAsync(CancellationToken cancel)
     {
         start();
@@ -46,7 +46,7 @@ internal sealed class NodeGateway(Action start)
 
     private sealed record Running(ActorSystem System, IActorRef Gateway);
 
-    /// <summary>What is sent during a restart is lost, and the link repeats it. One thread at a time sends.</summary>
+    /// <summary>Sends to the current gateway. Not thread-safe. The link resends what a restart loses.</summary>
     private sealed class Transport(NodeGateway node) : IGatewayTransport, ITransportUser
     {
         private ITransportUser _user = null!;
@@ -77,7 +77,7 @@ internal sealed class NodeGateway(Action start)
 
         public void HandleNewGateway() => _user.HandleNewGateway();
 
-        /// <summary>Only one incarnation has ended.</summary>
+        /// <summary>Does nothing: only one incarnation of the node has stopped, and another may follow.</summary>
         public void HandleClosed() { }
 
         private void Attach(Running running)
@@ -90,7 +90,7 @@ internal sealed class NodeGateway(Action start)
             }
             catch (InvalidOperationException)
             {
-                _inner = null; // that incarnation is ending
+                _inner = null; // That incarnation of the node is stopping.
             }
         }
     }

@@ -5,8 +5,8 @@ namespace Eos.Hosting;
 
 /// <summary>
 /// Carries client messages between members of the application's cluster as byte arrays, which need no serializer and
-/// fit into the smallest frame that Akka.Remote allows. Each has the number of its message, its offset, and a piece of
-/// a <see cref="SocketFrames">frame</see>. A message with a missing chunk is dropped, and the client repeats it.
+/// fit into the smallest frame that Akka.Remote allows. Each chunk has a message id, an offset, and a piece of a
+/// <see cref="SocketFrames">frame</see>. A message with a missing chunk is dropped, and the client retries it.
 /// </summary>
 internal sealed class ProxyChunks
 {
@@ -31,7 +31,7 @@ internal sealed class ProxyChunks
         }
     }
 
-    /// <summary>Takes the next chunk of one sender. Returns the message that it completes, or null.</summary>
+    /// <summary>Adds the next chunk from one sender. Returns the message that it completes, or null.</summary>
     public object? Add(byte[] chunk)
     {
         if (chunk.Length <= HeaderSize)

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Hosting;
 
-/// <summary>Connects members without Eos to the gateway of this one. Path: `/system/eos-proxy`.</summary>
+/// <summary>Connects members without Eos to this member's gateway. Runs at <c>/system/eos-proxy</c>.</summary>
 internal sealed class ProxyRelay : ReceiveActor
 {
     public const string Name = "eos-proxy";
@@ -16,7 +16,7 @@ internal sealed class ProxyRelay : ReceiveActor
         Receive<byte[]>(chunk =>
         {
             if (!gateway.IsOpen)
-                return; // the proxy tries another member
+                return; // The proxy tries another member.
             if (!_sessions.TryGetValue(Sender, out var session))
                 session = _sessions[Context.Watch(Sender)] = new Session(Sender, gateway.Connect());
             session.Receive(chunk);

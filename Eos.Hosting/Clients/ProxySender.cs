@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Sends the messages of a client to the <see cref="ProxyRelay"/> of one member with the role, and to another when that
-/// one is unreachable or silent. Replies go to its parent.
+/// Sends a client's messages to the <see cref="ProxyRelay"/> of a member with the role, and fails over if that member
+/// is unreachable or does not respond. Replies go to the parent actor.
 /// </summary>
 internal sealed class ProxySender : ReceiveActor
 {

@@ -5,7 +5,7 @@ using Eos.Client;
 
 namespace Eos.Hosting;
 
-/// <summary>Writes its elements to one upload, which it commits only if upstream completes.</summary>
+/// <summary>A sink that writes its elements to one upload and commits it only if upstream completes.</summary>
 internal sealed class UploadSink(Func<Task<UploadStream>> create)
     : GraphStageWithMaterializedValue<SinkShape<ByteString>, Task<Stored>>
 {
@@ -34,7 +34,7 @@ internal sealed class UploadSink(Func<Task<UploadStream>> create)
             SetHandler(_in, this);
         }
 
-        /// <summary>The stream may end while a write runs, which must end before the commit or the discard.</summary>
+        /// <summary>Commits or discards the upload once the stream has ended and the last write has finished.</summary>
         public async Task<Stored> FinishAsync()
         {
             await _ended.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -2,14 +2,14 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>What a folder must be like to become a disk of a node.</summary>
+/// <summary>Validates directories for use as a node's data disks.</summary>
 internal static class DiskPaths
 {
     public static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
-    /// <summary>Changes nothing.</summary>
-    /// <param name="others">The other disks of the node.</param>
-    /// <exception cref="EosException">It can't become a disk.</exception>
+    /// <summary>Checks a path without changing it.</summary>
+    /// <param name="others">The node's other disks.</param>
+    /// <exception cref="EosException">The path can't be used as a disk.</exception>
     public static void Check(string path, IEnumerable<string> others)
     {
         if (others.FirstOrDefault(other => IsBelow(path, other) || IsBelow(other, path)) is { } nested)
@@ -26,8 +26,8 @@ internal static class DiskPaths
             throw new EosException(Errno.NotEmpty, $"the disk {path} is not empty: name an empty folder on it");
     }
 
-    /// <summary>Writes, syncs and removes a file.</summary>
-    /// <exception cref="EosException">That fails.</exception>
+    /// <summary>Writes, syncs and removes a probe file.</summary>
+    /// <exception cref="EosException">The directory is not writable.</exception>
     public static void CheckWritable(string folder)
     {
         var probe = Path.Combine(folder, $".eosprobe.{Environment.ProcessId}");

@@ -11,13 +11,13 @@ using Eos.Kernel;
 namespace Eos.Host;
 
 /// <summary>
-/// The filesystems of a running node: those in its data folder, and the disks that were named by path, which come and
-/// go while it runs. The instance numbers a new disk, and the node remembers it, so that an empty mount point is never
-/// taken for a new one.
+/// Manages a running node's filesystems: those in its data directory, and disks added by path, which can be added and
+/// removed at run time. The instance assigns a new disk its id, and the node records it, so that an empty mount point
+/// is never mistaken for a new disk.
 /// </summary>
-/// <param name="template">What all filesystems of the node have in common.</param>
-/// <param name="root">Reaches a gateway as root.</param>
-/// <param name="inFolder">The paths of the filesystems in the data folder.</param>
+/// <param name="template">The identity fields that all of the node's filesystems share.</param>
+/// <param name="root">A root client.</param>
+/// <param name="inFolder">The paths of the filesystems in the data directory.</param>
 internal sealed class NodeDisks(
     ActorSystem system,
     EosHandles eos,
@@ -31,10 +31,10 @@ internal sealed class NodeDisks(
 
     private readonly SemaphoreSlim _changing = new(1);
 
-    /// <summary>The version of the configuration that has registered a disk: older ones may call it removed.</summary>
+    /// <summary>The configuration version that added each disk. Older versions may list it as removed.</summary>
     private readonly Dictionary<FsId, ulong> _registeredAt = [];
 
-    /// <summary>Where the disks run. One that was found elsewhere at the start keeps its recorded path.</summary>
+    /// <summary>Each disk's current path, which may differ from its recorded path if it moved before startup.</summary>
     private readonly Dictionary<FsId, string> _paths = [];
 
     private volatile ImmutableDictionary<FsId, EosFilesystem> _running = NodeFilesystems
@@ -45,10 +45,10 @@ internal sealed class NodeDisks(
 
     public IReadOnlyDictionary<FsId, EosFilesystem> Running => _running;
 
-    /// <summary>The disks that serve, and are not mounted read-only.</summary>
+    /// <summary>The disks that are in service and not mounted read-only.</summary>
     public IEnumerable<IDisk> Booted => BootedGates.Select(gate => gate.Disk);
 
-    /// <summary>Those of them that are configured to take new files.</summary>
+    /// <summary>The booted disks that are configured to accept new files.</summary>
     public IEnumerable<IDisk> Writable => BootedGates.Where(TakesFiles).Select(gate => gate.Disk);
 
     private IEnumerable<IFilesystemGate> BootedGates =>
@@ -56,7 +56,7 @@ internal sealed class NodeDisks(
         where filesystem.Gate.Meter.State == FsConfiguration.WordOf(FstProtocol.BootStatus.Booted)
         select filesystem.Gate;
 
-    /// <summary>Whether a path lies on one of the <see cref="Writable"/> disks.</summary>
+    /// <summary>Checks whether a path is on one of the <see cref="Writable"/> disks.</summary>
     public bool IsOnWritableDisk(string path) =>
         BootedGates.Any(gate =>
             !Path.GetRelativePath(gate.Disk.Root, path).StartsWith("../", StringComparison.Ordinal) && TakesFiles(gate)
@@ -65,7 +65,7 @@ internal sealed class NodeDisks(
     private bool TakesFiles(IFilesystemGate gate) =>
         ConfiguredFilesystems.Find(_instance, gate.Id).Status is null or >= FstProtocol.ConfigStatus.WriteOnce;
 
-    /// <summary>Starts the disks that the node knows, wherever they are mounted now, and then the new ones.</summary>
+    /// <summary>Starts the recorded disks, wherever they are now mounted, and then adds the new disks.</summary>
     public async Task StartAsync(CancellationToken cancel)
     {
         var record = NodeRecord.Read(folder.Path);
@@ -82,8 +82,8 @@ internal sealed class NodeDisks(
                 system.Log.Info("the disk {0} waits for its number", path);
     }
 
-    /// <summary>Makes an empty disk a filesystem, or takes one that has the label of this instance.</summary>
-    /// <exception cref="EosException">It is refused, or the instance does not answer.</exception>
+    /// <summary>Adds an empty disk, or a disk with this instance's label, as a filesystem.</summary>
+    /// <exception cref="EosException">The disk is rejected, or the instance does not respond.</exception>
     public async Task<FsId> AddAsync(string path, CancellationToken cancel)
     {
         await _changing.WaitAsync(cancel);
@@ -121,7 +121,7 @@ internal sealed class NodeDisks(
             disk is null || StoreCheck.LabelOf(disk.Path)?.Uuid == uuid;
     }
 
-    /// <summary>A disk that is refused does not keep the node from serving its others.</summary>
+    /// <summary>Adds a disk, or returns false to retry. A rejection is fatal only if no disk is running.</summary>
     private async Task<bool> TryAddAsync(string path, CancellationToken cancel)
     {
         try
@@ -173,7 +173,7 @@ internal sealed class NodeDisks(
             $"{disk.Path} is the place of filesystem {disk.Id}; if its disk was replaced, run 'eos fs replace {disk.Id}'"
         );
 
-    /// <summary>Starts the filesystem at that path, unless it runs there.</summary>
+    /// <summary>Starts the filesystem at the disk's path, unless it already runs there.</summary>
     private async Task<FsId> RunAsync(DiskRecord disk)
     {
         var id = new FsId(disk.Id);
@@ -203,13 +203,13 @@ internal sealed class NodeDisks(
         _paths.Remove(id);
         await filesystem.Actor.GracefulStop(StopTimeout);
 
-        // the guardian may hear of the end later, and until then refuses the name to a new actor
+        // The guardian may process the termination later, and until then the actor name can't be reused.
         var guardian = ((ExtendedActorSystem)system).Guardian;
         while (!guardian.GetChild([filesystem.Actor.Path.Name]).IsNobody())
             await Task.Delay(TimeSpan.FromMilliseconds(5));
     }
 
-    /// <summary>Lets go of the disks that were removed, so that they can be unmounted.</summary>
+    /// <summary>Stops the filesystems that were removed, so that their disks can be unmounted.</summary>
     private async Task FollowAsync(InstanceState state)
     {
         _instance = state;
@@ -254,7 +254,7 @@ internal sealed class NodeDisks(
 
         protected override void PreStart() => _instance.Tell(new InstanceProtocol.Subscribe());
 
-        /// <summary>After a failure the next change of the configuration is the next try.</summary>
+        /// <summary>Does not subscribe again. After a failure, the next configuration change is the retry.</summary>
         protected override void PostRestart(Exception reason) { }
     }
 }

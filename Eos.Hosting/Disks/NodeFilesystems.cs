@@ -11,37 +11,37 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>The filesystems of a node, which lie in its data folder.</summary>
+/// <summary>Finds and starts the filesystems in a node's data directory.</summary>
 internal static class NodeFilesystems
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
 
     public static string ParentIn(DataFolder folder) => Path.Combine(folder.Path, "fst");
 
-    /// <summary>The folders of filesystems. A copy under another name, such as `1.old`, is none.</summary>
+    /// <summary>Returns the filesystem directories. Non-numeric names, such as <c>1.old</c>, are ignored.</summary>
     public static List<string> FoldersIn(DataFolder folder) =>
         Directory.Exists(ParentIn(folder))
             ? [.. Directory.EnumerateDirectories(ParentIn(folder)).Where(path => NumberOf(path) > 0)]
             : [];
 
     /// <summary>
-    /// The paths of the filesystems that exist, by the ids in their labels. They are at most as many as are wanted.
+    /// Returns the paths of existing filesystems by the ids in their labels, at most one per expected id.
     /// </summary>
-    /// <param name="wanted">The ids that follow from the settings and the node's name. They are preferred.</param>
+    /// <param name="wanted">The expected ids, derived from the settings and the node name. They are preferred.</param>
     public static Dictionary<FsId, string> Find(DataFolder folder, ImmutableArray<uint> wanted)
     {
         var found =
             from path in FoldersIn(folder)
             let number = NumberOf(path)
             let label = StoreCheck.LabelOf(path)?.Id.Value
-            // another node's disk in the place of one of ours is refused when it is attached
+            // Keep the expected id for a foreign disk in a local disk's directory, so that attaching it fails.
             let id = label is { } own && (wanted.Contains(own) || !wanted.Contains(number)) ? own : number
             orderby wanted.Contains(id) descending, label == id descending, number == id descending, id
             select KeyValuePair.Create(new FsId(id), path);
         return found.DistinctBy(filesystem => filesystem.Key).Take(wanted.Length).ToDictionary();
     }
 
-    /// <summary>The same, with new folders for the wanted ids until there are enough.</summary>
+    /// <summary>Returns the result of <see cref="Find"/> plus new directories for the missing filesystems.</summary>
     public static Dictionary<FsId, string> Plan(DataFolder folder, ImmutableArray<uint> wanted)
     {
         var paths = Find(folder, wanted);
@@ -50,7 +50,7 @@ internal static class NodeFilesystems
         return paths;
     }
 
-    /// <param name="template">See <see cref="TemplateOf"/>.</param>
+    /// <summary>Starts the filesystems, with a template from <see cref="TemplateOf"/>.</summary>
     public static FrozenDictionary<FsId, EosFilesystem> Start(
         ActorSystem system,
         EosHandles eos,
@@ -73,11 +73,11 @@ internal static class NodeFilesystems
         }
     }
 
-    /// <summary>0: the name is no number.</summary>
+    /// <summary>Returns the id in the directory's name, or 0 if the name is not a number.</summary>
     private static uint NumberOf(string path) =>
         uint.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : 0;
 
-    /// <summary>What all filesystems of a node have in common.</summary>
+    /// <summary>Returns the identity fields that all of a node's filesystems share.</summary>
     public static FstProtocol.FsIdentity TemplateOf(HostSettings settings, int dataPort, int rootPort) =>
         new(
             default,
@@ -93,7 +93,7 @@ internal static class NodeFilesystems
             RootPort = rootPort,
         };
 
-    /// <summary>A disk that fails does not keep its node from starting: its filesystem says what is wrong.</summary>
+    /// <summary>Returns the UUID, or null if the disk fails. The node starts; the filesystem reports why.</summary>
     private static string? FindUuid(FolderDisk disk)
     {
         try
@@ -108,8 +108,8 @@ internal static class NodeFilesystems
     }
 
     /// <summary>
-    /// Returns when the namespace answers through this node, its filesystems are known, and its view has heard of as
-    /// many of each other member, or waited long enough for them.
+    /// Waits until the namespace responds through this node and its filesystems are in the view. Also waits, for a
+    /// limited time, until every other fst has reported as many filesystems.
     /// </summary>
     public static async Task ServingAsync(
         ActorSystem system,

@@ -7,9 +7,9 @@ using Eos.Kernel;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Lets a new node find its instance through the application's cluster. It joins any member that serves. A new instance
-/// is founded only by the oldest member, and only when enough members are up and all of them are new: a node that has
-/// lost its data must not found a second one. The messages are strings, which need no serializer.
+/// Lets a new node find its instance through the application's cluster and join any serving member. Only the oldest
+/// member creates a new instance, and only when enough members are up and all are new: a node that has lost its data
+/// must not create a second instance. Messages are strings, which need no serializer.
 /// </summary>
 internal sealed class Bootstrap(ActorSystem system, string role, int voters)
 {
@@ -28,8 +28,8 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
 
     private volatile bool _isNew;
 
-    /// <summary>Begins to answer the other members.</summary>
-    /// <param name="admin">Null while this node does not serve.</param>
+    /// <summary>Starts responding to other members.</summary>
+    /// <param name="admin">Returns null until this node serves.</param>
     public void Listen(bool isNew, Func<NodeAdmin?> admin)
     {
         _isNew = isNew;
@@ -37,7 +37,7 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
         ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Responder(answer)), Name);
     }
 
-    /// <summary>Returns the token by which to join, or null if this node founds the instance.</summary>
+    /// <summary>Returns a join token, or null if this node must create the instance.</summary>
     public async Task<JoinToken?> FindInstanceAsync(CancellationToken cancel)
     {
         await Membership.WaitUntilUpAsync(system, cancel);
@@ -70,7 +70,7 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
     {
         try
         {
-            await Select(member).ResolveOne(AskTimeout, cancel); // fails at once where Eos has not started
+            await Select(member).ResolveOne(AskTimeout, cancel); // Fails at once if the member has not started Eos.
             return await Select(member).Ask<string>(Invite, AskTimeout, cancel);
         }
         catch (Exception e) when (e is AskTimeoutException or ActorNotFoundException)

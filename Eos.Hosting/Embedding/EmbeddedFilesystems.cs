@@ -12,8 +12,8 @@ using Eos.Remoting;
 namespace Eos.Hosting;
 
 /// <summary>
-/// The filesystems of an embedded node. All nodes of an application run the same code, so the instance gives a new disk
-/// its id, unless `eos.node.filesystem` does.
+/// Prepares the filesystems of an embedded node. All nodes of an application run the same code, so the instance assigns
+/// the id of a new disk, unless <c>eos.node.filesystem</c> sets it.
 /// </summary>
 internal sealed class EmbeddedFilesystems(
     ActorSystem system,
@@ -28,8 +28,8 @@ internal sealed class EmbeddedFilesystems(
 
     private bool IsNumberedByInstance => settings.Filesystem == 0;
 
-    /// <summary>Returns the paths of the filesystems in the data folder, and creates those that are missing.</summary>
-    /// <exception cref="ConfigurationException">Another node has the id of one of them.</exception>
+    /// <summary>Returns the paths of the filesystems in the data directory, and creates any that are missing.</summary>
+    /// <exception cref="ConfigurationException">Another node uses one of the ids.</exception>
     public async Task<Dictionary<FsId, string>> PlanAsync(string node, CancellationToken cancel)
     {
         var wanted = settings.FilesystemsOf(node, fst.Filesystems);
@@ -45,7 +45,7 @@ internal sealed class EmbeddedFilesystems(
         return paths;
     }
 
-    /// <summary>Until they have reported, their files can't be read, and not all of their ids are known.</summary>
+    /// <summary>Waits for older nodes to report; until then, their files and ids are not all available.</summary>
     private async Task HearOtherNodesAsync(CancellationToken cancel)
     {
         var cluster = Cluster.Get(system);
@@ -82,7 +82,7 @@ internal sealed class EmbeddedFilesystems(
         }
     }
 
-    /// <summary>The uuid is stored first, so that a start after a crash gets the same id.</summary>
+    /// <summary>Gets an id for a new disk. Stores the UUID first, so a retry after a crash gets the same id.</summary>
     private async Task<FsId> NumberNewDiskAsync(CancellationToken cancel)
     {
         var parent = NodeFilesystems.ParentIn(folder);
@@ -97,7 +97,7 @@ internal sealed class EmbeddedFilesystems(
         return id;
     }
 
-    /// <summary>A disk of an earlier release keeps its id, which no new disk gets from now on.</summary>
+    /// <summary>Registers disks from an earlier release, so that their ids are not given to new disks.</summary>
     public async Task RegisterAsync(CancellationToken cancel)
     {
         if (!IsNumberedByInstance)

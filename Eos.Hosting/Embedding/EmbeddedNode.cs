@@ -40,14 +40,14 @@ public sealed class EmbeddedNode
     /// <summary>Gets a client that acts as root. Its requests wait for up to a minute while the node starts.</summary>
     public EosClient Client => _client.Value;
 
-    /// <summary>The ports of the node, once it serves.</summary>
+    /// <summary>The node's ports, available once it serves.</summary>
     internal NodePorts Ports => _backend.Ports;
 
-    /// <summary>The actor system in which the gateway runs now; null before it serves.</summary>
+    /// <summary>The actor system in which the gateway currently runs, or null before it serves.</summary>
     internal ActorSystem? NodeSystem => _gateway.System;
 
     /// <summary>Returns the settings that the actor system's configuration must fall back to.</summary>
-    /// <param name="options">The options that <see cref="StartAsync"/> gets too.</param>
+    /// <param name="options">The same options that are passed to <see cref="StartAsync"/>.</param>
     /// <exception cref="ConfigurationException">The options are out of range or contradictory.</exception>
     public static Config Configuration(EosOptions options)
     {
@@ -58,13 +58,12 @@ public sealed class EmbeddedNode
     }
 
     /// <summary>
-    /// Starts a node. One that needs no other node serves on return. Otherwise it serves when they are there, and a
-    /// later
-    /// error is logged, fails the client's requests and shuts the actor system down.
+    /// Starts a node. A node that needs no others is serving on return. Otherwise it serves once they are up, and a
+    /// later error is logged, fails the client's requests and shuts the actor system down.
     /// </summary>
     /// <param name="system">An actor system whose configuration falls back to <see cref="Configuration"/>.</param>
-    /// <param name="options">The data folder and what the node offers.</param>
-    /// <exception cref="ConfigurationException">A setting is wrong, or the data folder is in use.</exception>
+    /// <param name="options">The node's data directory and services.</param>
+    /// <exception cref="ConfigurationException">A setting is invalid, or the data directory is in use.</exception>
     public static async Task<EmbeddedNode> StartAsync(ActorSystem system, EosOptions options)
     {
         ArgumentNullException.ThrowIfNull(system);
@@ -78,12 +77,12 @@ public sealed class EmbeddedNode
 
     internal Task StartOnceAsync() => _started.Value;
 
-    /// <summary>Returns when the node has released its ports.</summary>
+    /// <summary>Stops the node, and completes when it has released its ports.</summary>
     internal Task StopOnceAsync() => _stopped.Value;
 
     internal EosClient CreateClient() => CreateClient(_system, _gateway.Connect(), notices: null);
 
-    /// <summary>A client of root: members of the application's cluster are trusted.</summary>
+    /// <summary>Creates a root client, since members of the application's cluster are trusted.</summary>
     internal static EosClient CreateClient(ActorSystem system, IGatewayTransport transport, Action<string>? notices)
     {
         var settings = ClientSettings.From(new Settings(system.Settings.Config, "eos.client"));
@@ -102,7 +101,7 @@ public sealed class EmbeddedNode
             _options.FoundsCluster && cluster.Settings.SeedNodes.IsEmpty && cluster.Settings.MinNrOfMembers <= 1;
         try
         {
-            // With a shared database, such a member only offers its disks.
+            // With a shared database, a member without the role is allowed and only offers its disks.
             if (_options is { Role.Length: > 0, Shared: null } && !cluster.SelfRoles.Contains(_options.Role))
                 throw new ConfigurationException(
                     $"this member lacks the role '{_options.Role}' of EosOptions.Role: add it, or call WithEosProxy"
@@ -126,7 +125,7 @@ public sealed class EmbeddedNode
     }
 
     /// <summary>
-    /// In the application's actor system, the filesystems end their transfers before the ports close.
+    /// Registers the shutdown task. Without Raft, filesystems finish their transfers before the ports close.
     /// </summary>
     private void StopWithSystem()
     {

@@ -9,10 +9,10 @@ using Eos.Remoting;
 
 namespace Eos.Hosting;
 
-/// <summary>Turns <see cref="EosOptions"/> into settings of the application's actor system and of the node.</summary>
+/// <summary>Converts <see cref="EosOptions"/> to settings for the application's actor system and the node.</summary>
 internal static class EmbeddedSettings
 {
-    /// <summary>What the application's configuration falls back to.</summary>
+    /// <summary>Returns the fallback for the application's configuration.</summary>
     public static Config ForApplication(EosOptions options)
     {
         options.Validate();
@@ -25,9 +25,7 @@ internal static class EmbeddedSettings
         );
     }
 
-    /// <summary>
-    /// The options come first, then `eos` in the application's configuration, then an embedded node's defaults.
-    /// </summary>
+    /// <summary>Merges the options, then the application's <c>eos</c> section, then the embedded defaults.</summary>
     public static HostOptions ForNode(ActorSystem system, EosOptions options)
     {
         var own = system.Settings.Config.GetConfig("eos") is { IsEmpty: false } eos
@@ -48,7 +46,7 @@ internal static class EmbeddedSettings
         return new HostOptions(data, Path.GetFileName(data), roles, [], null, overrides)
         {
             Host = options.Voters is null ? null : host,
-            // Every node has the metadata, so that it can take the vote of one that is given up.
+            // Every node has the metadata, so that it can replace a voter that is lost.
             HasRoles = options.Voters is not null,
             Disks = [.. options.Disks.Select(DiskPaths.Normalize)],
             Protocols = ports.Aggregate(NodeProtocols.None, (all, port) => all | port.Protocol),
@@ -64,7 +62,9 @@ internal static class EmbeddedSettings
             (NodeProtocols.Root, "eos.root.port", options.RootPort),
         ];
 
-    /// <summary>The node is reached wherever the application's actor system is.</summary>
+    /// <summary>
+    /// Returns the defaults, which make the node reachable wherever the application's actor system is.
+    /// </summary>
     private static Config DefaultsOf(EosOptions options, string host)
     {
         var bind =

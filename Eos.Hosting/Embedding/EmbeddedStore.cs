@@ -12,7 +12,7 @@ using Eos.Remoting;
 
 namespace Eos.Hosting;
 
-/// <summary>The metadata store of an embedded node: the journal in its data folder, or the shared one.</summary>
+/// <summary>The metadata store of an embedded node: the journal in its data directory, or a shared journal.</summary>
 internal sealed class EmbeddedStore
 {
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromMinutes(2);
@@ -28,8 +28,8 @@ internal sealed class EmbeddedStore
         _wasEmpty = wasEmpty;
     }
 
-    /// <summary>Comes before Eos starts, which writes to the store at once.</summary>
-    /// <exception cref="EosException">ENODEV: the store is empty, and the disks are not.</exception>
+    /// <summary>Checks the store. Call this before Eos starts, because Eos writes to the store at once.</summary>
+    /// <exception cref="EosException">ENODEV: the store is empty, but the disks are not.</exception>
     public static async Task<EmbeddedStore> CheckAsync(ActorSystem system, DataFolder folder, CancellationToken cancel)
     {
         var isEmpty =
@@ -40,7 +40,7 @@ internal sealed class EmbeddedStore
         return new EmbeddedStore(system, folder, isEmpty);
     }
 
-    /// <summary>Gives the store an id unless it has one. Eos must run.</summary>
+    /// <summary>Gives the store an id unless it has one. Eos must be running.</summary>
     /// <exception cref="EosException">ENODEV: the disks belong to another store.</exception>
     public async Task<MetadataStore> OpenAsync(EosClient root, CancellationToken cancel)
     {
@@ -51,7 +51,7 @@ internal sealed class EmbeddedStore
         if (await StoreCheck.RetryAsync(() => StoreCheck.AreForeignAsync(rows, disks), cancel))
             throw Refusal(_folder, "the metadata store is that of another instance");
 
-        // A journal that is restored from before its upgrade takes its id back from the disks.
+        // A journal restored from a backup that predates its upgrade recovers its id from the disks.
         var labelled = StoreCheck.Labelled(disks).Select(path => StoreLabel.Read(new FolderDisk(path))?.Store);
         var proposed = _wasEmpty
             ? StoreId.CreateNew()

@@ -4,8 +4,8 @@ using Akka.Configuration;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Configures an application's node. Sizes, durations and further ports are ordinary Eos settings
-/// (`eos.…`) in the application's own configuration.
+/// Configures an application's node. Sizes, durations and other ports are ordinary Eos settings (<c>eos.…</c>) in the
+/// application's own configuration.
 /// </summary>
 /// <param name="dataFolder">The path of the <see cref="DataFolder"/>.</param>
 public sealed class EosOptions(string dataFolder)
@@ -32,44 +32,41 @@ public sealed class EosOptions(string dataFolder)
     public bool FoundsCluster { get; set; } = true;
 
     /// <summary>
-    /// Gets or sets the folders that hold file contents, one on each disk. A new one must be empty. Without any, a new
-    /// node stores contents in its data folder. Disks can be added at a later start.
+    /// Gets or sets the folders that hold file contents, one per disk. A new folder must be empty. If there are none, a
+    /// new node stores contents in its data folder. Disks can be added at a later start.
     /// </summary>
     public IList<string> Disks { get; set; } = [];
 
     /// <summary>
-    /// Gets or sets the HTTP port, for the console, metrics and HTTP clients. Null leaves it closed; 0 takes a free
-    /// one.
+    /// Gets or sets the HTTP port, for the console, metrics and HTTP clients. Null disables it; 0 selects a free port.
     /// </summary>
     public int? HttpPort { get; set; }
 
-    /// <summary>Gets or sets the S3 port. Null leaves it closed; 0 takes a free one.</summary>
+    /// <summary>Gets or sets the S3 port. Null disables it; 0 selects a free port.</summary>
     public int? S3Port { get; set; }
 
-    /// <summary>Gets or sets the WebDAV port. Null leaves it closed; 0 takes a free one.</summary>
+    /// <summary>Gets or sets the WebDAV port. Null disables it; 0 selects a free port.</summary>
     public int? WebDavPort { get; set; }
 
-    /// <summary>Gets or sets the `root://` port. Null leaves it closed; 0 takes a free one.</summary>
+    /// <summary>Gets or sets the <c>root://</c> port. Null disables it; 0 selects a free port.</summary>
     public int? RootPort { get; set; }
 
     /// <summary>
-    /// Gets or sets the Unix socket for the `eos` command. If it is null, a node with <see cref="UseRaft"/> has
-    /// `socket`
-    /// in its data folder, and other nodes have none.
+    /// Gets or sets the Unix socket for the <c>eos</c> command. If null, a node with <see cref="UseRaft"/> uses
+    /// <c>socket</c> in its data folder, and other nodes have no socket.
     /// </summary>
     public string? SocketPath { get; set; }
 
-    /// <summary>Null: the metadata are in an Akka.Persistence journal.</summary>
+    /// <summary>The number of Raft voters, or null if the metadata is in an Akka.Persistence journal.</summary>
     internal int? Voters { get; private set; }
 
     internal int RaftPort { get; private set; }
 
     /// <summary>
     /// Stores the metadata in Eos's own Raft group, which needs no database and runs all services, such as repair. A
-    /// new
-    /// instance forms when that many members of the cluster run Eos.
+    /// new instance forms once <paramref name="voters"/> members of the cluster run Eos.
     /// </summary>
-    /// <param name="voters">How many nodes hold the metadata: 1, 3, 5, 7 or 9. A majority of them must run.</param>
+    /// <param name="voters">The number of voting nodes: 1, 3, 5, 7 or 9. A majority must be running.</param>
     /// <param name="port">The port for traffic between Eos nodes. With 0, a node chooses one and keeps it.</param>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of range.</exception>
     public void UseRaft(int voters, int port = 0)

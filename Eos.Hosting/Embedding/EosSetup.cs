@@ -5,12 +5,12 @@ using Eos.Client;
 
 namespace Eos.Hosting;
 
-/// <summary>Eos's part of what an actor system was set up with. Clients find their way to the instance by it.</summary>
+/// <summary>An actor system setup that clients use to connect to the Eos instance.</summary>
 internal sealed class EosSetup(Func<ActorSystem, EosClient> connect) : Setup
 {
     public EosClient Connect(ActorSystem system) => connect(system);
 
-    /// <summary>For a member without Eos.</summary>
+    /// <summary>Creates the setup for a cluster member that does not run Eos.</summary>
     public static EosSetup ForProxy(string role) =>
         new(system =>
             EmbeddedNode.CreateClient(system, ProxySender.Connect(system, role), text =>

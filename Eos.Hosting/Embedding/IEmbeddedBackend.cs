@@ -5,10 +5,10 @@ namespace Eos.Hosting;
 /// <summary>Runs an application's node with one kind of metadata store.</summary>
 internal interface IEmbeddedBackend
 {
-    /// <summary>The ports of the node, once it serves.</summary>
+    /// <summary>The node's ports, available once it serves.</summary>
     NodePorts Ports { get; }
 
-    /// <summary>Does what needs no other node, so that its errors keep the application from starting.</summary>
+    /// <summary>Runs the steps that need no other node, so that their errors fail the application's startup.</summary>
     Task PrepareAsync();
 
     /// <summary>
@@ -16,6 +16,6 @@ internal interface IEmbeddedBackend
     /// </summary>
     Task RunAsync(NodeGateway gateway, CancellationToken stop);
 
-    /// <summary>Releases the ports and the data folder.</summary>
+    /// <summary>Releases the ports and the data directory.</summary>
     Task CloseAsync();
 }

@@ -35,7 +35,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
         Embedding.Begin(system, hasPeers: options.Shared is not null);
         Embedding.CheckNames(system);
         _folder = DataFolder.Take(options.DataFolder);
-        system.RegisterOnTermination(_folder.Dispose); // its journal is open until then
+        system.RegisterOnTermination(_folder.Dispose); // The journal stays open until termination.
         if (RaftNode.HasRunIn(_folder))
             throw new ConfigurationException($"the node in {_folder.Path} has a Raft group: call EosOptions.UseRaft");
         await new NodeSetup(_host, _folder).RunAsync(CancellationToken.None);
@@ -73,7 +73,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
     }
 
     /// <summary>
-    /// A directory may live on any node that has Eos: its events must not lie in the data folder of one.
+    /// Rejects a second node without a shared store: any Eos node may host a directory and needs its events.
     /// </summary>
     private void RefuseOtherStores()
     {
@@ -91,7 +91,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
     private static CapabilityKey KeyOf(string secret) =>
         new(1, [.. HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), "eos capabilities"u8)]);
 
-    /// <summary>Answers the commands for members, backups and new disks, which would otherwise time out.</summary>
+    /// <summary>Rejects commands for members, backups and new disks, which would otherwise time out.</summary>
     private sealed class WithoutGroup : ReceiveActor
     {
         public WithoutGroup(string node) =>

@@ -9,8 +9,8 @@ using Eos.Logs;
 namespace Eos.Hosting;
 
 /// <summary>
-/// The node that `eos server` runs, inside an application's process. It has an actor system of its own, because the
-/// Raft group decides that system's membership and restarts it; neither may happen to the application's.
+/// Runs the same node as <c>eos server</c> inside an application's process. The node has its own actor system, because
+/// the Raft group controls that system's membership and restarts it.
 /// </summary>
 internal sealed class RaftNode(ActorSystem application, EosOptions options) : IEmbeddedBackend
 {
@@ -61,7 +61,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
         return Task.CompletedTask;
     }
 
-    /// <summary>A new instance takes no file before it would survive the loss of a node.</summary>
+    /// <summary>Opens the gateway. A new instance first waits until it can survive the loss of a node.</summary>
     private async Task OpenAsync(
         ActorSystem system,
         Incarnation incarnation,
@@ -98,7 +98,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
         }
     }
 
-    /// <summary>Passes the node's log to the loggers of the application.</summary>
+    /// <summary>Forwards the node's log events to the application's loggers.</summary>
     private sealed class LogForwarder : ReceiveActor
     {
         public LogForwarder(EventStream application)

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>`GET DIRECTORY?eos.changes=CURSOR`: the next changes of a tree as JSON.</summary>
+/// <summary>Serves <c>GET DIRECTORY?eos.changes=CURSOR</c>, which returns a tree's next changes as JSON.</summary>
 internal static class ChangePages
 {
     private const string Key = "eos.changes";

@@ -10,10 +10,10 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The command line of users on other machines: a WebSocket with the frames of the Unix socket. The caller is whom its
-/// certificate or its ticket of Kerberos names, else nobody. Tokens travel in the requests.
+/// Serves remote CLI clients over a WebSocket, with the same frames as the Unix socket. The caller is identified by its
+/// certificate or Kerberos ticket, or is <c>nobody</c>. Tokens are sent in each request.
 /// </summary>
-/// <param name="conversations">Null while the node starts.</param>
+/// <param name="conversations">Returns null while the node starts.</param>
 internal sealed class ClientEndpoint(
     Func<ClientConversations?> conversations,
     HttpLogins logins,

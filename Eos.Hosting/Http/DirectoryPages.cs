@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>GET of a directory: its names as text, as JSON, or as a page for browsers.</summary>
+/// <summary>Handles GET of a directory: lists its entries as text, JSON or HTML.</summary>
 internal static class DirectoryPages
 {
     private const int FlushEvery = 64 * 1024;
@@ -34,7 +34,7 @@ internal static class DirectoryPages
 
     public static string TypeOf(NamespaceCall call) => FormOf(call).Type;
 
-    /// <summary>The links of a page need a slash at the end of its URL. True: the client is sent there.</summary>
+    /// <summary>Redirects and returns true if an HTML listing's URL lacks the final slash its links need.</summary>
     public static bool IsRedirected(NamespaceCall call)
     {
         var url = call.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
@@ -51,7 +51,7 @@ internal static class DirectoryPages
             .Client.ListAsync(call.Name, detailed: form != Text, call.Cancel)
             .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
             .GetAsyncEnumerator(call.Cancel);
-        var more = await entries.MoveNextAsync(); // a refusal comes with the first page, before anything is sent
+        var more = await entries.MoveNextAsync(); // Errors arrive with the first page, before anything is sent.
         call.Response.ContentType = form.Type;
         if (form == Html)
             call.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
@@ -71,7 +71,7 @@ internal static class DirectoryPages
         await body.FlushAsync(call.Cancel);
     }
 
-    /// <summary>rclone reads only pages, and does not ask for them.</summary>
+    /// <summary>Chooses the format. rclone can parse only HTML, but does not request it.</summary>
     private static Form FormOf(NamespaceCall call)
     {
         var accept = call.Request.Headers.Accept.ToString();
@@ -119,6 +119,6 @@ internal static class DirectoryPages
 
     private static int Write(PipeWriter body, string text) => (int)Encoding.UTF8.GetBytes(text, body);
 
-    /// <param name="Row">Of an entry, which may be the first.</param>
+    /// <summary>A listing format. <c>Row</c> formats an entry, given whether it is the first.</summary>
     private sealed record Form(string Type, Func<string, string> Begin, Func<Entry, bool, string> Row, string End);
 }

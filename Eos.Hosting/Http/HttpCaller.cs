@@ -11,8 +11,8 @@ using Microsoft.AspNetCore.HttpOverrides;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Who comes by HTTP: from which address, with which token (`Authorization: Bearer …` or EOS's `authz` in the query),
-/// and whom the certificate names that TLS has verified.
+/// Reads an HTTP caller's address, token (<c>Authorization: Bearer …</c> or EOS's <c>authz</c> query parameter) and
+/// verified TLS certificate identity.
 /// </summary>
 internal static class HttpCaller
 {
@@ -21,10 +21,10 @@ internal static class HttpCaller
     private const string Bearer = "Bearer ";
 
     /// <summary>
-    /// The same with what a web front end says: its key, and the user for whom it asks. The gateway lets only sudoers
+    /// Reads the credentials plus a web front end's key and the user that it acts for. The gateway lets only sudoers
     /// act for others.
     /// </summary>
-    /// <exception cref="EosException">EACCES.</exception>
+    /// <exception cref="EosException">EACCES: the key lacks TLS, or the user is invalid.</exception>
     public static async ValueTask<CallerCredentials> ReadWithFrontEndAsync(HttpContext http, OwnerNames names)
     {
         var headers = http.Request.Headers;
@@ -59,12 +59,12 @@ internal static class HttpCaller
         };
     }
 
-    /// <summary>A trusted proxy has passed the request on. Its own certificate is not the caller's.</summary>
+    /// <summary>Checks whether a trusted proxy forwarded the request, so the certificate is the proxy's.</summary>
     public static bool IsProxied(HttpContext http) =>
         http.Request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalForHeaderName)
         || http.Request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalProtoHeaderName);
 
-    /// <summary>Whether a secret may travel with the request: it has TLS, or comes from this machine.</summary>
+    /// <summary>Checks whether the request may carry a secret: it uses TLS or comes from this machine.</summary>
     public static bool IsPrivate(HttpContext http) =>
         http.Request.IsHttps
         || IPAddress.IsLoopback(http.Connection.RemoteIpAddress!)

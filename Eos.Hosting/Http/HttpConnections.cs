@@ -8,10 +8,10 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Host.Http;
 
-/// <summary>Counts connections of HTTP against the node's budget, and answers those beyond it with 503.</summary>
+/// <summary>Charges HTTP connections to the node's budget, and responds with 503 to those that exceed it.</summary>
 internal static class HttpConnections
 {
-    /// <summary>Runs before TLS: a connection counts for its address.</summary>
+    /// <summary>Charges a connection to its address. Runs before TLS.</summary>
     public static async Task AdmitAsync(ConnectionBudget budget, ConnectionContext connection, ConnectionDelegate next)
     {
         using var lease = budget.Admit(CallerCredentials.HostOf(((IPEndPoint)connection.RemoteEndPoint!).Address));
@@ -21,7 +21,7 @@ internal static class HttpConnections
         await RunAsync(lease, connection, next);
     }
 
-    /// <summary>Runs before TLS, which throws at some faults of a client's certificates.</summary>
+    /// <summary>Aborts a connection whose malformed client certificate makes TLS throw. Runs before TLS.</summary>
     public static async Task DropUnreadableAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         try
@@ -34,7 +34,7 @@ internal static class HttpConnections
         }
     }
 
-    /// <summary>Runs behind TLS: a connection with a certificate counts for its subject.</summary>
+    /// <summary>Charges a connection with a client certificate to its subject. Runs after TLS.</summary>
     public static Task IdentifyAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var lease = connection.Features.GetRequiredFeature<ConnectionBudget.Lease>();
@@ -42,7 +42,7 @@ internal static class HttpConnections
         return RunAsync(lease, connection, next);
     }
 
-    /// <summary>Runs before each request.</summary>
+    /// <summary>Rejects each request on a connection that exceeds the budget.</summary>
     public static Task RefuseOrServeAsync(HttpContext http, RequestDelegate next)
     {
         if (http.Features.GetRequiredFeature<ConnectionBudget.Lease>().Refusal is not { } refusal)

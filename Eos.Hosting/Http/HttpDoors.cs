@@ -17,8 +17,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Runs a node's endpoints for clients that do not have its key. It serves the namespace (mgm) and the data (fst),
-/// according to the node's roles, each over HTTP and `root://`.
+/// Runs a node's endpoints for clients without the cluster key. It serves the namespace (mgm) and the data (fst),
+/// according to the node's roles, each over HTTP and <c>root://</c>.
 /// </summary>
 public sealed class HttpDoors : IAsyncDisposable
 {
@@ -48,46 +48,44 @@ public sealed class HttpDoors : IAsyncDisposable
         _blocks = new BlockPool(settings.BlockSize, BlocksKept);
     }
 
-    /// <summary>The namespace port that was bound; 0 without the role.</summary>
+    /// <summary>The bound namespace port, or 0 without the mgm role.</summary>
     public int MgmPort { get; private set; }
 
-    /// <summary>The namespace port with TLS that was bound; 0: none.</summary>
+    /// <summary>The bound TLS namespace port, or 0 if there is none.</summary>
     public int TlsPort { get; private set; }
 
-    /// <summary>The data port that was bound; 0 without the role.</summary>
+    /// <summary>The bound data port, or 0 without the fst role.</summary>
     public int FstPort { get; private set; }
 
-    /// <summary>The port of `root://` for names that was bound; 0: none.</summary>
+    /// <summary>The bound <c>root://</c> namespace port, or 0 if there is none.</summary>
     public int RootPort { get; private set; }
 
-    /// <summary>The port of `root://` for contents of files that was bound; 0: none.</summary>
+    /// <summary>The bound <c>root://</c> data port, or 0 if there is none.</summary>
     public int RootFstPort { get; private set; }
 
-    /// <summary>The ports of WebDAV that were bound, without TLS and with it; 0: none.</summary>
+    /// <summary>The bound WebDAV ports, without and with TLS; 0 if not open.</summary>
     internal (int Plain, int Secure) DavPorts { get; private set; }
 
-    /// <summary>The same for S3.</summary>
+    /// <summary>The bound S3 ports, without and with TLS; 0 if not open.</summary>
     internal (int Plain, int Secure) S3Ports { get; private set; }
 
-    /// <summary>Serves the command line of users at the namespace ports; null until the node has a gateway.</summary>
+    /// <summary>The handler for CLI clients on the namespace ports, or null until the node has a gateway.</summary>
     internal ClientConversations? Clients { get; set; }
 
-    /// <summary>Null: there is no TLS.</summary>
+    /// <summary>The server certificate, or null without TLS.</summary>
     internal ServerCertificate? Certificate { get; }
 
-    /// <summary>Answers `/join`; null: nodes do not join here.</summary>
+    /// <summary>The handler for <c>/join</c>, or null if nodes can't join through this node.</summary>
     internal RequestDelegate? Join { get; set; }
 
     /// <summary>Opens the ports.</summary>
-    /// <exception cref="IOException">A port of HTTP is taken.</exception>
-    /// <exception cref="EosException">EBUSY: a port of `root://` that was chosen is taken.</exception>
-    /// <param name="client">How the namespace port reaches the gateway, asked for each request, and refusing while
-    ///     the node starts; null: no namespace port.</param>
-    /// <param name="data">The filesystems of this node; null: no data port.</param>
-    /// <param name="ticketKey">What tickets for callers with a credential are signed by; null: credentials count for
-    ///     nothing.</param>
-    /// <param name="root">Null: nothing is served by `root://`.</param>
-    /// <param name="commands">Runs commands of `root://` and of the console; null: there are none.</param>
+    /// <exception cref="IOException">An HTTP port is in use.</exception>
+    /// <exception cref="EosException">EBUSY: a configured <c>root://</c> port is in use.</exception>
+    /// <param name="client">Called per request; throws during startup. Null disables the namespace ports.</param>
+    /// <param name="data">The node's filesystems. Null disables the data ports.</param>
+    /// <param name="ticketKey">The key that signs callers' tickets. If null, credentials are ignored.</param>
+    /// <param name="root">Null disables <c>root://</c>.</param>
+    /// <param name="commands">Runs <c>root://</c> and console commands. Null disables them.</param>
     public static async Task<HttpDoors> StartAsync(
         HttpSettings settings,
         Func<EosClient>? client,
@@ -100,11 +98,11 @@ public sealed class HttpDoors : IAsyncDisposable
         CommandRunner? commands = null
     )
     {
-        // transfers block threads of the pool in disk calls; the pool must not wait to grow before it serves others
+        // Transfers block pool threads in disk calls, so other work must not wait for the pool to grow.
         ThreadPool.GetMinThreads(out var workers, out var ports);
         ThreadPool.SetMinThreads(Math.Max(workers, LeastThreads), ports);
         var endpoints = new HttpDoors(settings, log);
-        // a ticket counts a little longer than its request is pursued
+        // A ticket must stay valid for longer than its request is retried.
         var tickets = ticketKey is null
             ? null
             : new TicketSigner(ticketKey, 2 * settings.GatewayTimeout, SystemClock.Instance);
@@ -136,10 +134,10 @@ public sealed class HttpDoors : IAsyncDisposable
     internal Task WaitForRecoveryAsync(CancellationToken cancel) =>
         _handles?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
 
-    /// <summary>Ends the connections that would stay open, so that their clients go to another node.</summary>
+    /// <summary>Closes long-lived connections, so that their clients move to another node.</summary>
     internal void BeginStop() => _servers.ForEach(server => server.Lifetime.StopApplication());
 
-    /// <summary>Closes the ports; transfers that run get a few seconds to end.</summary>
+    /// <summary>Closes the ports. Running transfers get a few seconds to finish.</summary>
     public async ValueTask DisposeAsync()
     {
         using var timeout = new CancellationTokenSource(Timeout);
@@ -239,7 +237,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 ),
             }
         );
-        if (ports.All.Count > 0) // without any, Kestrel would open its default port
+        if (ports.All.Count > 0) // Without any port, Kestrel would open its default port.
             await StartAsync(server, cancel);
         TlsPort = ports.Secure?.Number ?? 0;
         DavPorts = (ports.Dav?.Number ?? 0, ports.SecureDav?.Number ?? 0);

@@ -8,12 +8,12 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// How a refusal looks in HTTP: a status for programs that know only HTTP, the errno in a header, the text as body.
+/// Writes errors as HTTP responses: a status for generic clients, the errno in a header, and the message as the body.
 /// </summary>
 internal static class HttpFailure
 {
     /// <summary>
-    /// The status that says the same as the errno. ESTALE: what a condition of the request names is not there any more.
+    /// Returns the HTTP status for an errno. ESTALE means that a request's precondition no longer holds.
     /// </summary>
     public static int StatusOf(Errno why) =>
         why switch
@@ -36,8 +36,8 @@ internal static class HttpFailure
             _ => StatusCodes.Status500InternalServerError,
         };
 
-    /// <summary>Answers with the bare text: the data port, whose bodies EosClient shows.</summary>
-    /// <param name="failed">The filesystem that could not do its part, if it is another.</param>
+    /// <summary>Responds with the bare message, for the data port, whose bodies EosClient displays.</summary>
+    /// <param name="failed">The filesystem that failed, if it is not the one addressed.</param>
     public static Task AnswerAsync(HttpContext http, Errno why, string text, FsId? failed = null)
     {
         var reason = HttpMethods.IsHead(http.Request.Method) ? ReasonOf(text) : null;
@@ -45,8 +45,8 @@ internal static class HttpFailure
         return WriteAsync(http, why, status, text + "\n", failed, reason);
     }
 
-    /// <summary>Answers as the CLI writes on stderr: the namespace port, whose bodies people see.</summary>
-    /// <param name="status">What says more than <see cref="StatusOf(Errno)"/>.</param>
+    /// <summary>Responds in the CLI's error format, for the namespace port, whose bodies people read.</summary>
+    /// <param name="status">A more specific status than <see cref="StatusOf(Errno)"/>.</param>
     public static Task AnswerForPeopleAsync(HttpContext http, Errno why, string text, int? status = null)
     {
         var body = $"error: {text} (errc={(int)why}) ({why.Text()})\n";
@@ -54,18 +54,18 @@ internal static class HttpFailure
     }
 
     /// <summary>
-    /// Who wants to make only what is not there yet (If-None-Match) hears that the condition has failed.
+    /// Returns the status, with 412 instead of 409 if a request with If-None-Match fails with EEXIST.
     /// </summary>
     private static int StatusOf(Errno why, HttpRequest request) =>
         StatusOf(why == Errno.Exists && request.Headers.IfNoneMatch.Count > 0 ? Errno.Stale : why);
 
-    /// <summary>Programs of the grid spell it `Repr-Digest: adler32=`, and expect 412 for other bytes.</summary>
+    /// <summary>Detects a checksum mismatch for grid clients, which send an adler32 digest and expect 412.</summary>
     private static bool IsMismatchOfGrid(HttpRequest request, string text) =>
         text.Contains($"{UploadChecks.Mismatch}: adler32", StringComparison.Ordinal)
         && request.Headers["Repr-Digest"].ToString().Contains("adler32=", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// The answer to HEAD has no body, so that the text stands in its first line: `file check` shows it.
+    /// Converts a message to a reason phrase, since a HEAD response has no body. <c>file check</c> shows it.
     /// </summary>
     private static string ReasonOf(string text) => string.Concat(text.Select(c => c is >= ' ' and <= '~' ? c : '?'));
 

@@ -11,21 +11,21 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>`Authorization: Negotiate` and `Basic`, and the answers that ask clients for them.</summary>
-/// <param name="logins">Null: no ticket of Kerberos counts.</param>
+/// <summary>Handles <c>Authorization: Negotiate</c> and <c>Basic</c>, and the challenges for them.</summary>
+/// <param name="logins">Null if Kerberos tickets are not accepted.</param>
 internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
 {
     private const string Negotiate = "Negotiate";
     private const string Basic = "Basic";
 
-    /// <summary>The values of `WWW-Authenticate` that ask for a ticket; none: tickets do not count.</summary>
+    /// <summary>The <c>WWW-Authenticate</c> values that request a Kerberos ticket; empty if Kerberos is off.</summary>
     public string[] KerberosChallenge => TakesKerberos ? [Negotiate] : [];
 
     private bool TakesKerberos => logins?.TakesKerberos == true;
 
     /// <summary>
-    /// The caller by all that the request shows. A web front end may pass on the login that it has asked for itself: a
-    /// ticket beside its key, and a password that this instance has not made, are ignored.
+    /// Reads all of a request's credentials. A web front end may forward its own login, so a Kerberos ticket sent with
+    /// its key, and a password that this instance did not issue, are ignored.
     /// </summary>
     /// <exception cref="EosException">EACCES.</exception>
     public async ValueTask<CallerCredentials> ReadAsync(HttpContext http)
@@ -48,8 +48,8 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
         }
     }
 
-    /// <summary>A certificate counts before a ticket.</summary>
-    /// <exception cref="CredentialException">The ticket of Kerberos proves nothing.</exception>
+    /// <summary>Applies a Kerberos ticket, unless a certificate was presented.</summary>
+    /// <exception cref="CredentialException">The ticket is invalid.</exception>
     public async ValueTask<CallerCredentials> WithTicketAsync(HttpContext http, CallerCredentials credentials) =>
         credentials.Identity.Credentials == Proof.None && ValueOf(http.Request, Negotiate) is { } token && TakesKerberos
             ? credentials with
@@ -59,10 +59,9 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
             : credentials;
 
     /// <summary>
-    /// File managers and browsers log in only after 401. The ports that redirect answer anonymous callers with 403, as
-    /// programs of the grid expect it.
+    /// Returns the <c>WWW-Authenticate</c> values for an error, or none to leave it unchanged. File managers and
+    /// browsers log in only after a 401. The redirecting ports return 403 to anonymous callers, as grid clients expect.
     /// </summary>
-    /// <returns>The values of `WWW-Authenticate`; none: the refusal stays as it is.</returns>
     public string[] ChallengesFor(HttpContext http, EosException refusal, bool isDav)
     {
         var isDenied = refusal.Why is Errno.AccessDenied or Errno.NotPermitted;
@@ -79,7 +78,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
         && ValueOf(http.Request, Negotiate) is null
         && !http.Request.Headers.ContainsKey(HttpCaller.FrontEndHeader);
 
-    /// <summary>`user:password`; null: there is no password of this instance.</summary>
+    /// <summary>Returns <c>user:password</c>, or null if the request has no password issued by this instance.</summary>
     private static string? LoginOf(HttpRequest request) =>
         ValueOf(request, Basic) is { } text
         && Base64.IsValid(text)

@@ -36,16 +36,16 @@ public sealed record HttpSettings(
     TimeSpan Burst
 )
 {
-    /// <summary>How the namespace is also served by TLS; null: it is not.</summary>
+    /// <summary>The TLS settings of the namespace, or null if TLS is off.</summary>
     public HttpTlsSettings? Tls { get; init; }
 
-    /// <summary>A stripe that has not come for so long is computed from others.</summary>
+    /// <summary>The time to wait for a stripe before it is reconstructed from the others.</summary>
     public required TimeSpan StripePatience { get; init; }
 
-    /// <summary>The data ports move contents by TLS only.</summary>
+    /// <summary>Whether the data ports transfer file contents only over TLS.</summary>
     internal bool EncryptsContents { get; init; }
 
-    /// <summary>Browsers on other machines log in to the console by TLS only.</summary>
+    /// <summary>Whether console logins from other machines require TLS.</summary>
     internal bool ConsoleNeedsTls { get; init; } = true;
 
     /// <summary>Whether a port that is in use is replaced by a free one, for all protocols.</summary>
@@ -54,47 +54,47 @@ public sealed record HttpSettings(
     /// <summary>Whether the instance is its own certificate authority.</summary>
     internal bool HasOwnAuthority { get; init; }
 
-    /// <summary>The reverse proxies whose forwarding headers count.</summary>
+    /// <summary>The reverse proxies whose forwarding headers are trusted.</summary>
     internal IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
-    /// <summary>Where users reach the namespace port. Null: at the node's own host and port.</summary>
+    /// <summary>The public URL of the namespace port, or null for the node's own host and port.</summary>
     internal Uri? PublicUrl { get; init; }
 
-    /// <summary>Null: there is no single sign-on.</summary>
+    /// <summary>The single sign-on settings, or null if it is off.</summary>
     internal OidcSettings? Oidc { get; init; }
 
-    /// <summary>The names of users and groups, for all ports.</summary>
+    /// <summary>The user and group names, shared by all ports.</summary>
     internal OwnerNames Names { get; init; } = new();
 
-    /// <summary>Whether the namespace ports that redirect are open.</summary>
+    /// <summary>Whether the redirecting namespace ports are open.</summary>
     internal bool ServesHttp { get; init; } = true;
 
-    /// <summary>Null: there are no ports of WebDAV.</summary>
+    /// <summary>The WebDAV settings, or null if its ports are closed.</summary>
     internal DavSettings? Dav { get; init; }
 
-    /// <summary>Null: neither tokens of issuers nor attributes of VOMS count.</summary>
+    /// <summary>The grid settings, or null if external tokens and VOMS attributes are not accepted.</summary>
     internal GridSettings? Grid { get; init; }
 
-    /// <summary>Null: there are no third-party copies by HTTP.</summary>
+    /// <summary>The settings for HTTP third-party copies, or null if they are off.</summary>
     internal CopySettings? Copies { get; init; }
 
-    /// <summary>Null: there are no ports of S3.</summary>
+    /// <summary>The S3 settings, or null if its ports are closed.</summary>
     internal S3Settings? S3 { get; init; }
 
-    /// <summary>Bytes that a transfer keeps in memory at most.</summary>
+    /// <summary>The max number of bytes that a transfer buffers.</summary>
     internal long BufferSize => Math.Max(1 << 20, 4L * BlockSize);
 
-    /// <summary>What its connections count against.</summary>
+    /// <summary>The budget to which connections are charged.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
-    /// <summary>What of them holds for bytes, by whatever protocol they go.</summary>
+    /// <summary>The settings that apply to data transfers over any protocol.</summary>
     internal TransferSettings Transfers =>
         new(BlockSize, VerifyFirst, PeerTimeout, CommitTimeout, ClientTimeout, Burst)
         {
             StripePatience = StripePatience,
         };
 
-    /// <summary>Reads `eos.http`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <summary>Reads <c>eos.http</c>. Throws <see cref="ConfigurationException"/> for invalid values.</summary>
     public static HttpSettings From(Settings s)
     {
         var tls = HttpTlsSettings.From(s.Section("ssl"));

@@ -11,26 +11,25 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>TLS of the namespace: `eos.http.ssl`, when `enable-ssl` is on.</summary>
-/// <param name="Port">A port beside that without TLS; 0: any free.</param>
-/// <param name="CertificatePath">A PKCS#12 or PEM file; further certificates in it are sent with the first.</param>
-/// <param name="Authorities">A PEM file with the certificates of those who vouch for clients; empty: no client is
-///     asked for a certificate.</param>
+/// <summary>The namespace's TLS settings from <c>eos.http.ssl</c>, used when <c>enable-ssl</c> is on.</summary>
+/// <param name="Port">The TLS port, in addition to the plain port, or 0 for any free port.</param>
+/// <param name="CertificatePath">A PKCS#12 or PEM file. Any further certificates are sent as the chain.</param>
+/// <param name="Authorities">A PEM file of client CAs, or empty to request no client certificate.</param>
 public sealed record HttpTlsSettings(int Port, string CertificatePath, string CertificatePassword, string Authorities)
 {
-    /// <summary>The PEM file of the private key. Empty: it is in the file of the certificate.</summary>
+    /// <summary>The PEM file of the private key, or empty if the key is in the certificate file.</summary>
     internal string KeyPath { get; init; } = "";
 
-    /// <summary>The file of the instance's own authority. Empty: certificates are not automatic.</summary>
+    /// <summary>The file of the instance's own CA, or empty if certificates are not automatic.</summary>
     internal string AuthorityPath { get; init; } = "";
 
     /// <summary>The host names and addresses of an automatic certificate.</summary>
     internal IReadOnlyList<string> Names { get; init; } = [];
 
-    /// <summary>Who vouches for other servers, beside the authorities of the system.</summary>
+    /// <summary>The file of the CAs that are trusted for other servers, in addition to the system's.</summary>
     internal string TrustedForServers => Authorities.Length > 0 ? Authorities : AuthorityPath;
 
-    /// <summary>Reads `eos.http.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <summary>Reads <c>eos.http.ssl</c>. Throws <see cref="ConfigurationException"/> if it is invalid.</summary>
     public static HttpTlsSettings From(Settings s)
     {
         var settings = new HttpTlsSettings(
@@ -49,17 +48,17 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
     }
 }
 
-/// <summary>What the server shows, and whom it asks about the certificates of clients.</summary>
+/// <summary>Configures the server certificate and the validation of client certificates.</summary>
 internal static class HttpTls
 {
-    /// <param name="users">Null: no client is asked for a certificate.</param>
+    /// <summary>Creates the TLS options. If <c>users</c> is null, no client certificate is requested.</summary>
     public static HttpsConnectionAdapterOptions CreateOptions(ServerCertificate certificate, CertificateUsers? users) =>
         new()
         {
             ServerCertificate = certificate.Context.TargetCertificate,
             ServerCertificateChain = [.. certificate.Context.IntermediateCertificates],
             SslProtocols = certificate.Options.EnabledSslProtocols,
-            // Unlike a handshake callback, this runs in the flow of the handshake, which ProxyHandshake needs.
+            // Unlike a handshake callback, this runs in the handshake's async flow, which ProxyHandshake needs.
             OnAuthenticate = (connection, tls) =>
             {
                 (tls.ServerCertificate, tls.ServerCertificateContext) = (null, certificate.Context);
@@ -68,8 +67,8 @@ internal static class HttpTls
             },
         };
 
-    /// <summary>Null: there is no TLS, or no authority.</summary>
-    /// <exception cref="ConfigurationException">The authorities can't be read.</exception>
+    /// <summary>Creates the client certificate validator, or returns null without TLS or CAs.</summary>
+    /// <exception cref="ConfigurationException">The CAs can't be read.</exception>
     public static CertificateUsers? CreateUsers(HttpSettings settings, ILogger log)
     {
         if (settings.Tls is not { Authorities.Length: > 0 } tls)
@@ -82,7 +81,7 @@ internal static class HttpTls
         return new CertificateUsers(authorities, voms, clock);
     }
 
-    /// <summary>The connection gets the <see cref="ClientIdentity"/> of a certificate as a feature.</summary>
+    /// <summary>Requests a client certificate, and sets its identity as a connection feature.</summary>
     private static void AskForCertificate(
         ConnectionContext connection,
         SslServerAuthenticationOptions tls,
@@ -91,7 +90,7 @@ internal static class HttpTls
     {
         var handshake = ProxyHandshake.Begin();
         tls.ClientCertificateRequired = true;
-        tls.AllowTlsResume = false; // a resumed session has a proxy without the certificate that has signed it
+        tls.AllowTlsResume = false; // A resumed session has the proxy certificate but not its issuer.
         tls.CertificateChainPolicy = new X509ChainPolicy
         {
             RevocationMode = X509RevocationMode.NoCheck,

@@ -13,13 +13,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>A port of a web server.</summary>
-/// <param name="prepare">Adds what its connections go through, such as TLS.</param>
+/// <summary>A listening port of a web server.</summary>
+/// <param name="prepare">Adds connection middleware, such as TLS.</param>
 internal sealed class HttpPort(IPEndPoint place, Action<ListenOptions>? prepare = null)
 {
     private ListenOptions? _listening;
 
-    /// <summary>The one that was bound, once the server has started.</summary>
+    /// <summary>The bound port number, available once the server has started.</summary>
     public int Number => _listening!.IPEndPoint!.Port;
 
     public void AddTo(KestrelServerOptions kestrel, Action<ListenOptions> first) => kestrel.Listen(place, listen =>
@@ -30,7 +30,7 @@ internal sealed class HttpPort(IPEndPoint place, Action<ListenOptions>? prepare 
         });
 }
 
-/// <summary>Makes web servers with the limits of a node.</summary>
+/// <summary>Builds Kestrel web servers with the node's limits.</summary>
 internal sealed class KestrelServers(
     HttpSettings settings,
     StalledReaders stalled,
@@ -42,9 +42,9 @@ internal sealed class KestrelServers(
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        // while this category is on, each request gets a span and a scope that nobody reads
+        // With this category enabled, each request would get an unused span and logging scope.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
-        // the node says in one sentence why a start has failed
+        // The node itself reports a failed start, in one sentence.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
         if (log is not null)
             builder.Logging.AddProvider(log);
@@ -58,7 +58,7 @@ internal sealed class KestrelServers(
             });
         builder.Services.Configure<SocketTransportOptions>(sockets =>
         {
-            // the thread of the pool that has received a request also serves it, and sends the answer
+            // The pool thread that receives a request also serves it and sends the response.
             sockets.UnsafePreferInlineScheduling = true;
             sockets.CreateBoundListenSocket = place =>
                 (place as DefaultEndPoint)?.Listen(settings.HasPortFallback)
@@ -104,7 +104,7 @@ internal sealed class KestrelServers(
     {
         kestrel.AddServerHeader = false;
         kestrel.AllowSynchronousIO = false;
-        kestrel.AllowHostHeaderOverride = true; // a whole URL in the request line counts (RFC 9112, 3.2.2)
+        kestrel.AllowHostHeaderOverride = true; // An absolute URL in the request line overrides Host (RFC 9112, 3.2.2).
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.MaxRequestLineSize = 32 * 1024;
         kestrel.Limits.MaxRequestBufferSize = settings.BufferSize;
@@ -122,7 +122,7 @@ internal sealed class KestrelServers(
         listen.Use(next => connection => stalled.RunAsync(connection, next));
     }
 
-    /// <summary>The default lifetime would take SIGTERM and SIGINT, which belong to the program.</summary>
+    /// <summary>Replaces the default host lifetime, which would take SIGTERM and SIGINT from the program.</summary>
     private sealed class WithoutSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

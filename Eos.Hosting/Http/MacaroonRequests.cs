@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>POST of `{"caveats":["activity:DOWNLOAD"],"validity":"PT60M"}` to a path: asks for a macaroon.</summary>
+/// <summary>Issues macaroons for a POST like <c>{"caveats":["activity:DOWNLOAD"],"validity":"PT60M"}</c>.</summary>
 internal static class MacaroonRequests
 {
     private const string MediaType = "application/macaroon-request";
@@ -42,7 +42,7 @@ internal static class MacaroonRequests
         await call.Response.WriteAsync(text, call.Cancel);
     }
 
-    /// <exception cref="EosException">EINVAL.</exception>
+    /// <summary>Parses a request body. Fails with EINVAL if it is malformed.</summary>
     public static (string[] Caveats, TimeSpan Validity) Parse(ReadOnlySpan<byte> body)
     {
         try
@@ -55,7 +55,7 @@ internal static class MacaroonRequests
         }
         catch (Exception e) when (e is JsonException or FormatException or OverflowException)
         {
-            // refused below
+            // A malformed body is rejected below.
         }
         throw new EosException(
             Errno.Invalid,

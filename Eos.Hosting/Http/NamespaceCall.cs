@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// <param name="IsDav">Whether the request arrived at a port that transfers file contents itself.</param>
 internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string Path, bool IsDav)
 {
-    /// <summary>The contents of files pass through this port, because the client can't be sent to another.</summary>
+    /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
     public bool IsRelayed => IsDav || HttpCaller.IsProxied(Http);
 
     public HttpRequest Request => Http.Request;
@@ -21,7 +21,7 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
 
     public CancellationToken Cancel => Http.RequestAborted;
 
-    /// <summary>The path without a slash at its end.</summary>
+    /// <summary>The path without a trailing slash.</summary>
     public string Name => Bare(Path);
 
     public static string Bare(string path) => path.Length > 1 ? path.TrimEnd('/') : path;
@@ -33,7 +33,7 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     public static bool IsWithin(string path, string top) =>
         path == top || path.StartsWith(Join(top, ""), StringComparison.Ordinal);
 
-    /// <summary>The user whom the gateway takes the caller for.</summary>
+    /// <summary>Returns the uid that the gateway maps the caller to.</summary>
     public Task<uint> UidAsync() => UidAsync(Client, Cancel);
 
     /// <inheritdoc cref="UidAsync()"/>
@@ -43,7 +43,7 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
         return uint.Parse(who.Pairs.First(pair => pair.Key == "uid").Value, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>What a path leads to; null: nothing.</summary>
+    /// <summary>Returns the entry at a path, or null if it does not exist.</summary>
     public async Task<Entry?> FindAsync(string path)
     {
         try
@@ -57,14 +57,14 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     }
 }
 
-/// <summary>A refusal for which HTTP has a better status than that of its errno.</summary>
+/// <summary>An error with a more specific HTTP status than the one its errno maps to.</summary>
 internal sealed class HttpRefusal(int status, Errno why, string text) : Exception(text)
 {
     public int Status => status;
 
     public Errno Why => why;
 
-    /// <summary>409: what is to be made has no directory.</summary>
+    /// <summary>Creates the 409 error for a missing parent directory.</summary>
     public static HttpRefusal OfParent(EosException missing) =>
         new(StatusCodes.Status409Conflict, missing.Why, missing.Message);
 }

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>`/eos/…` by HTTP and WebDAV: finds out who asks for which path, and who answers that method.</summary>
+/// <summary>Serves <c>/eos/…</c> over HTTP and WebDAV: authenticates the caller and dispatches by method.</summary>
 internal sealed class NamespaceEndpoint(
     Func<EosClient> client,
     CallerResolver callers,
@@ -22,11 +22,11 @@ internal sealed class NamespaceEndpoint(
     ILogger log
 )
 {
-    /// <summary>EOS: the path that is meant, whatever the URL says.</summary>
+    /// <summary>The EOS query parameter that overrides the path of the URL.</summary>
     private const string LogicalName = "eos.lfn";
 
-    /// <param name="path">As <see cref="RequestPath"/> has read it.</param>
-    /// <param name="isDav">The port takes and gives the bytes itself.</param>
+    /// <param name="path">The path as decoded by <see cref="RequestPath"/>.</param>
+    /// <param name="isDav">Whether the port transfers file contents itself instead of redirecting.</param>
     public async Task RunAsync(HttpContext http, string path, bool isDav)
     {
         using var measured = meter.Begin("mgm", http);
@@ -52,7 +52,7 @@ internal sealed class NamespaceEndpoint(
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            http.Abort(); // nobody is there to be answered
+            http.Abort(); // The client has disconnected.
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class NamespaceEndpoint(
             var other => throw new EosException(Errno.NotSupported, $"{other} is not known here"),
         };
 
-    /// <summary>What WebDAV says more exactly than the errno; null: nothing.</summary>
+    /// <summary>Returns the WebDAV-specific status for an error, or null to use that of its errno.</summary>
     private static int? StatusOf(EosException refusal, string method, bool isDav) =>
         (refusal.Why, method) switch
         {
@@ -180,7 +180,7 @@ internal sealed class NamespaceEndpoint(
             response.ContentLength = (long)entry.Size;
     }
 
-    /// <summary>At the ports that redirect, a directory goes with its contents only if the request says so.</summary>
+    /// <summary>Deletes a file or directory. Redirecting ports delete recursively only on request.</summary>
     private static async Task DeleteAsync(NamespaceCall call)
     {
         var (client, path) = (call.Client, call.Path);
@@ -234,8 +234,8 @@ internal sealed class NamespaceEndpoint(
         HttpUrl.Build(to.Host, to.HttpPort, to.Path, query.HasValue ? query.Value[1..] : "");
 
     /// <summary>
-    /// EINVAL: bytes that are no UTF-8 in one of these keys. They would be read as the text of their escapes.
-    /// ENOTSUP: a key asks for encryption.
+    /// Rejects option values that are not UTF-8 (EINVAL), since they would be read as the literal text of their
+    /// escapes, and options that request encryption (ENOTSUP).
     /// </summary>
     private static void CheckQuery(HttpRequest request)
     {

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Eos.Host.Http;
 
-/// <summary>The ports at which a node answers for names by HTTP: with and without TLS, redirecting and not.</summary>
+/// <summary>The HTTP ports that serve a node's namespace: plain and TLS, redirecting and relaying.</summary>
 internal sealed class NamespacePorts
 {
     private readonly DavSettings? _dav;
@@ -51,15 +51,15 @@ internal sealed class NamespacePorts
 
     public HttpPort? SecureS3 { get; }
 
-    /// <summary>Those that give way to other programs last, lest they take the number of one that does not.</summary>
+    /// <summary>All ports. Those that can fall back to a free port are last, so they cannot take a fixed one.</summary>
     public IReadOnlyList<HttpPort> All => [.. new[] { Plain, Secure, Dav, SecureDav, S3, SecureS3 }.OfType<HttpPort>()];
 
     public bool IsS3(HttpContext http) => IsAt(http, S3, SecureS3);
 
-    /// <summary>Whether a request has come to a port that takes and gives the bytes itself.</summary>
+    /// <summary>Checks whether a request arrived at a port that transfers file contents itself.</summary>
     public bool IsDav(HttpContext http) => _dav is not null && (_dav.IsAtHttpPorts || IsAt(http, Dav, SecureDav));
 
-    /// <summary>The scheme does not tell the port: a proxy may have ended TLS.</summary>
+    /// <summary>Compares port numbers, not the scheme, because a proxy may have terminated TLS.</summary>
     private static bool IsAt(HttpContext http, HttpPort? plain, HttpPort? secure) =>
         http.Connection.LocalPort == plain?.Number || http.Connection.LocalPort == secure?.Number;
 }

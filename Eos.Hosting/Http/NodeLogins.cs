@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>All that verifies the credentials of callers, once for the ports of a node.</summary>
+/// <summary>The credential verifiers that all ports of a node share.</summary>
 internal sealed class NodeLogins : IDisposable
 {
-    /// <param name="root">Null: nothing is served by `root://`, and no ticket of Kerberos counts.</param>
+    /// <param name="root">Null if <c>root://</c> is not served; Kerberos tickets are then not accepted.</param>
     public NodeLogins(HttpSettings settings, RootSettings? root, ServerCertificate? certificate, ILogger log)
     {
         var clock = SystemClock.Instance;
@@ -34,10 +34,10 @@ internal sealed class NodeLogins : IDisposable
         OfHttp = new HttpLogins(OfRoot, settings.Names);
     }
 
-    /// <summary>Null: no client is asked for a certificate.</summary>
+    /// <summary>The client certificate verifier, or null if client certificates are not requested.</summary>
     public CertificateUsers? Certificates { get; }
 
-    /// <summary>Null: no tokens of issuers count.</summary>
+    /// <summary>The verifier of tokens from external issuers, or null if none are accepted.</summary>
     public IssuerTokens? Issuers { get; }
 
     public Authentications? OfRoot { get; }

@@ -1,7 +1,7 @@
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The ports that a node opens besides remoting and its data port. An embedded node opens those it is asked to.
+/// The protocols that a node serves besides remoting and its data port. An embedded node serves only those requested.
 /// </summary>
 [Flags]
 internal enum NodeProtocols

@@ -3,9 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>
-/// Browsers send cookies, certificates and tickets for any page. They also say whose page it is; programs do not.
-/// </summary>
+/// <summary>Detects cross-site requests, to which browsers attach the user's credentials and an origin.</summary>
 internal static class OtherSites
 {
     public static bool Sent(HttpRequest request)
@@ -18,7 +16,7 @@ internal static class OtherSites
     }
 
     /// <summary>
-    /// Any page can send a POST and open a WebSocket without asking first. That is harmless with a token of its own.
+    /// Checks for a cross-site POST or WebSocket; these have no preflight. A POST with its own token is harmless.
     /// </summary>
     public static bool ActForUser(HttpContext http)
     {

@@ -7,31 +7,31 @@ using Microsoft.Net.Http.Headers;
 
 namespace Eos.Host.Http;
 
-/// <summary>What is at a path when a condition is judged.</summary>
-/// <param name="Tag">Null: a directory, which has none.</param>
+/// <summary>The state of a path that preconditions are evaluated on.</summary>
+/// <param name="Tag">The ETag, or null for a directory.</param>
 internal sealed record Representation(string? Tag, Instant Modified)
 {
     public static Representation Of(GatewayProtocol.Entry entry) =>
         new(FileHeaders.Tag(entry), entry.Attributes.Times.Modified);
 }
 
-/// <summary>What becomes of a request with conditions.</summary>
+/// <summary>The result of evaluating a request's preconditions.</summary>
 internal enum ConditionOutcome
 {
-    /// <summary>It is carried out.</summary>
+    /// <summary>The request proceeds.</summary>
     Holds,
 
-    /// <summary>304: the client has it already.</summary>
+    /// <summary>304: the client's copy is current.</summary>
     NotModified,
 
-    /// <summary>412: nothing happens.</summary>
+    /// <summary>412: the request is rejected.</summary>
     Failed,
 }
 
-/// <summary>Conditional requests: RFC 9110, section 13. <c>If-Range</c> is the affair of downloads.</summary>
+/// <summary>Evaluates conditional requests (RFC 9110, section 13). Downloads handle <c>If-Range</c>.</summary>
 internal static class Preconditions
 {
-    /// <summary>Whether the request has conditions that count for its method.</summary>
+    /// <summary>Checks whether the request has preconditions that apply to its method.</summary>
     public static bool AreAsked(HttpRequest request)
     {
         var headers = request.Headers;
@@ -40,15 +40,15 @@ internal static class Preconditions
     }
 
     /// <summary>
-    /// Judges the conditions of a request for a change, if it has any, by what is at the path: ESTALE if they do not
-    /// hold. What is returned is the file that they were judged by, which alone may then be changed.
+    /// Checks the preconditions of a modifying request, if any, and throws ESTALE if they fail. Returns the file that
+    /// was checked, which is the only one that the request may then change.
     /// </summary>
     public static async Task<FileId?> CheckAsync(NamespaceCall call)
     {
         if (!AreAsked(call.Request))
             return null;
 
-        // without anything there If-Match fails and all others hold
+        // If the path does not exist, If-Match fails and all other conditions hold.
         var entry = HttpMethods.IsDelete(call.Request.Method)
             ? await call.Client.StatStoredAsync(call.Path, call.Cancel)
             : await call.FindAsync(call.Path);
@@ -56,9 +56,9 @@ internal static class Preconditions
         return entry is { Kind: GatewayProtocol.EntryKind.File } ? new FileId(entry.Id) : null;
     }
 
-    /// <summary>True: the client has it already, and 304 is the answer.</summary>
-    /// <exception cref="EosException">ESTALE: a condition does not hold.</exception>
-    /// <param name="current">Null: there is nothing.</param>
+    /// <summary>Sets status 304 and returns true if the client's copy is current.</summary>
+    /// <exception cref="EosException">ESTALE: a precondition failed.</exception>
+    /// <param name="current">Null if the path does not exist.</param>
     public static bool IsNotModified(HttpContext http, Representation? current)
     {
         var outcome = Judge(http.Request, current);
@@ -69,7 +69,7 @@ internal static class Preconditions
         return outcome == ConditionOutcome.NotModified;
     }
 
-    /// <summary>In the order of RFC 9110, section 13.2.2. A list that can't be read lets nothing be changed.</summary>
+    /// <summary>Evaluates in the order of RFC 9110, section 13.2.2. A malformed ETag list forbids changes.</summary>
     public static ConditionOutcome Judge(HttpRequest request, Representation? current)
     {
         var headers = request.Headers;
@@ -91,7 +91,7 @@ internal static class Preconditions
             return isKnown is false ? ConditionOutcome.Holds : ConditionOutcome.Failed;
         }
 
-        // the list of a directory may change without its time
+        // A directory listing may change without its modification time changing.
         if (!IsRead(request) || current is not { Tag: not null })
             return ConditionOutcome.Holds;
         var isOld = Seconds(headers.IfModifiedSince) >= current.Modified.Seconds;
@@ -101,7 +101,7 @@ internal static class Preconditions
     private static bool IsRead(HttpRequest request) =>
         HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
 
-    /// <summary>Whether a list of entity tags names what is there; null: it can't be read.</summary>
+    /// <summary>Checks whether an ETag list matches the entry. Returns null if the list is malformed.</summary>
     private static bool? IsNamed(StringValues list, Representation? current, bool isStrong)
     {
         if (list == "*")
@@ -111,7 +111,7 @@ internal static class Preconditions
         return current?.Tag is { } tag && tags.Any(one => one.Compare(new EntityTagHeaderValue(tag), isStrong));
     }
 
-    /// <summary>Null: there is no date, or none that can be read.</summary>
+    /// <summary>Returns a date as Unix seconds, or null if it is missing or malformed.</summary>
     private static long? Seconds(StringValues date) =>
         HeaderUtilities.TryParseDate(date.ToString(), out var moment) ? moment.ToUnixTimeSeconds() : null;
 }

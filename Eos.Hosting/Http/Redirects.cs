@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Host.Http;
 
-/// <summary>Sends a request elsewhere with its method and body.</summary>
+/// <summary>Sends 307 redirects, which preserve the method and body.</summary>
 internal static class Redirects
 {
     /// <summary>
-    /// The connection stays open unless that would cost a body. One that is held back for `Expect` is not asked for,
-    /// and one that is large is not read to its end.
+    /// Redirects a request. Closes the connection if keeping it would require reading a body that is large or held back
+    /// by <c>Expect</c>.
     /// </summary>
     public static void Answer(HttpContext http, string location)
     {

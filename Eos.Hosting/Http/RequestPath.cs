@@ -5,17 +5,17 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The path that a request asks for, from the target as it was sent. The server's own decoding leaves a slash and bytes
-/// that are no UTF-8 as the text of their escapes, which is the name of another file.
+/// Decodes the path from the raw request target. Kestrel leaves escaped slashes and non-UTF-8 bytes as the literal text
+/// of their escapes, which would name a different file.
 /// </summary>
 internal static class RequestPath
 {
-    /// <summary>What is said of a path that <see cref="Read"/> can't decode.</summary>
+    /// <summary>The error message for a path that <see cref="Read"/> cannot decode.</summary>
     public const string Rule = "the path of the URL is not valid: names are UTF-8 and contain no '/'";
 
     /// <summary>
-    /// Decoded once, without empty names, `.` and `..`; a slash at its end stays. EOS's `eos.prefix` is put before it.
-    /// Null: it has no valid names.
+    /// Returns the path, decoded once and prefixed with <c>eos.prefix</c>, or null if a name is invalid. Resolves empty
+    /// names, <c>.</c> and <c>..</c>, and keeps a trailing slash.
     /// </summary>
     public static string? Read(HttpContext http)
     {
@@ -25,10 +25,10 @@ internal static class RequestPath
         );
     }
 
-    /// <summary>The same for a URL or an absolute path in a header.</summary>
+    /// <summary>Decodes a URL or absolute path from a header. Returns null if a name is invalid.</summary>
     public static string? Of(string target) => Decode(PathOf(target));
 
-    /// <summary>The target without its query and, if it has one, the server's name (RFC 9112, section 3.2.2).</summary>
+    /// <summary>Returns the target without its query, scheme and authority (RFC 9112, section 3.2.2).</summary>
     public static string PathOf(string target)
     {
         var path = target.Split('?')[0];

@@ -6,14 +6,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>Serves the output of `eos accounting report` to everybody, if an administrator enables it.</summary>
+/// <summary>Serves the output of <c>eos accounting report</c> to everyone, if an administrator enables it.</summary>
 internal sealed class ResourceReportEndpoint(Func<EosClient> client, CommandRunner commands, IClock clock)
 {
     public const string Path = "/api/v1/srr";
 
     private const string Switch = "srr.status";
 
-    /// <summary>A report reads every quota node as root, which anonymous callers must not cause at will.</summary>
+    /// <summary>The report is cached because it reads every quota node as root, and callers are anonymous.</summary>
     private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The certificate that all ports of a node show. A site's own is read again when its files change, and an automatic
-/// one is renewed with a third of its life left. A file that is wrong leaves the last good one in use. Thread-safe.
+/// The thread-safe TLS certificate of a node's ports. A configured one is reloaded when its files change, unless they
+/// are invalid; a generated one is renewed with a third of its lifetime left.
 /// </summary>
 internal sealed class ServerCertificate
 {
@@ -27,7 +27,7 @@ internal sealed class ServerCertificate
     private string _stamp;
     private int _reloads = s_reloads;
 
-    /// <exception cref="ConfigurationException">A file can't be read, or has not what it should.</exception>
+    /// <exception cref="ConfigurationException">A file is unreadable or has invalid contents.</exception>
     public ServerCertificate(HttpTlsSettings settings, IClock clock, ILogger log)
     {
         (_settings, _clock, _log) = (settings, clock, log);
@@ -38,7 +38,7 @@ internal sealed class ServerCertificate
         _context = Load();
     }
 
-    /// <summary>Null: the certificate is a site's own.</summary>
+    /// <summary>The authority that issues the certificate, or null if the site configured its own.</summary>
     public InstanceAuthority? Authority { get; }
 
     public SslStreamCertificateContext Context
@@ -56,11 +56,11 @@ internal sealed class ServerCertificate
 
     public DateTimeOffset Expires => Context.TargetCertificate.NotAfter;
 
-    /// <summary>For protocols that begin TLS by themselves; clients show no certificate there.</summary>
+    /// <summary>The options for protocols that start TLS themselves. No client certificate is requested.</summary>
     public SslServerAuthenticationOptions Options =>
         new() { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13, ServerCertificateContext = Context };
 
-    /// <summary>Has every certificate of the process read again, whether its files seem changed or not.</summary>
+    /// <summary>Forces all certificates in the process to reload, even if their files seem unchanged.</summary>
     public static void ReloadAll() => Interlocked.Increment(ref s_reloads);
 
     private void Check()
@@ -89,7 +89,7 @@ internal sealed class ServerCertificate
             new[] { _settings.CertificatePath, _settings.KeyPath }.Where(path => path.Length > 0).Select(StampOf)
         );
 
-    /// <summary>Opening follows the links by which ACME clients and Kubernetes replace a file.</summary>
+    /// <summary>Opens the file to follow symbolic links, which ACME clients and Kubernetes swap on renewal.</summary>
     private static string StampOf(string path)
     {
         try

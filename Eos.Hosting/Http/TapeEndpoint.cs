@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>The tape REST API of WLCG, version 1. Who knows the id of a request may read and delete it.</summary>
+/// <summary>Serves version 1 of the WLCG tape REST API. Anyone with a request's id may read and delete it.</summary>
 internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver callers, HttpLogins logins, HttpMeter meter)
 {
     private const string Discovery = "/.well-known/wlcg-tape-rest-api";
@@ -103,12 +103,12 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
 
     private sealed record Wanted(string? Path);
 
-    /// <summary>One request of a client.</summary>
+    /// <summary>Handles one tape API request for a caller.</summary>
     private sealed class Call(HttpContext http, EosClient caller, StageRequests requests)
     {
         private readonly CancellationToken _cancel = http.RequestAborted;
 
-        /// <summary>Fails only if no file is taken.</summary>
+        /// <summary>Submits a stage request, which fails only if every file is rejected.</summary>
         public async Task StageAsync()
         {
             var paths = await ReadPathsAsync(body => body.Files?.Select(file => file?.Path));
@@ -202,7 +202,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
                 _ => "UNAVAILABLE",
             };
 
-        /// <summary>A file that is gone, or has nothing to end, is no failure.</summary>
+        /// <summary>Cancels staging or evicts files, ignoring those that are missing or need no action.</summary>
         private async Task EndAsync(string[] paths, TapeStep step, string id)
         {
             var failures = await caller.PrepareEachAsync(paths, step, id, _cancel);

@@ -6,8 +6,8 @@ using Eos.Roster;
 
 namespace Eos.Host;
 
-/// <summary>Makes join tokens, and answers the nodes that come with them. Any node honours the tokens of all.</summary>
-/// <param name="httpPlace">`host:port` of this node's HTTP port.</param>
+/// <summary>Issues join tokens and admits the nodes that present them. Any node accepts any node's tokens.</summary>
+/// <param name="httpPlace">The <c>host:port</c> of this node's HTTP port.</param>
 internal sealed class Invitations(
     string httpPlace,
     GroupRows rows,
@@ -17,7 +17,7 @@ internal sealed class Invitations(
     IClock clock
 )
 {
-    /// <summary>The settings that a token brings.</summary>
+    /// <summary>The settings that a joining node inherits.</summary>
     private static readonly string[] Shared =
     [
         "eos.instance",
@@ -31,10 +31,10 @@ internal sealed class Invitations(
 
     public const string Prefix = RosterState.JoinRows;
 
-    /// <summary>The file of the instance's certificate authority. Empty: it has none.</summary>
+    /// <summary>The path of the instance's certificate authority file, or empty if there is none.</summary>
     public string AuthorityPath { get; init; } = "";
 
-    /// <summary>Also forgets the tokens that have expired.</summary>
+    /// <summary>Creates a join token, and deletes expired ones.</summary>
     public async Task<JoinToken> InviteAsync(TimeSpan life)
     {
         var token = JoinToken.Create(httpPlace);
@@ -49,8 +49,8 @@ internal sealed class Invitations(
         return token;
     }
 
-    /// <summary>Answers a sealed <see cref="JoinRequest"/> with a sealed <see cref="JoinGrant"/>.</summary>
-    /// <exception cref="EosException">It is refused; the token is used up only by a grant.</exception>
+    /// <summary>Answers an encrypted <see cref="JoinRequest"/> with an encrypted <see cref="JoinGrant"/>.</summary>
+    /// <exception cref="EosException">The join is rejected. Only a grant consumes the token.</exception>
     public async Task<byte[]> AdmitAsync(byte[] message)
     {
         var id = JoinKey.IdOf(message) ?? throw NotValid();
@@ -111,7 +111,7 @@ internal sealed class Invitations(
         static bool IsLoopback(string place) => HostSettings.IsLoopback(NodeNames.HostOf(place));
     }
 
-    /// <summary>Null: there is none, or it has expired.</summary>
+    /// <summary>Parses a stored invitation. Returns null if it is missing or expired.</summary>
     private Invitation? Parse(string? row) =>
         row is not null
         && JsonSerializer.Deserialize<Invitation>(row) is { } found
@@ -125,6 +125,6 @@ internal sealed class Invitations(
             "the join token has expired, or is not of this instance: 'eos node token' prints another"
         );
 
-    /// <param name="Use">The request that was granted, with the roles that it got.</param>
+    /// <param name="Use">The request that consumed the token, with the roles that were granted.</param>
     private sealed record Invitation(byte[] Key, long Expires, JoinRequest? Use);
 }

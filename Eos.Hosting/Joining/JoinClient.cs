@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>The new node's side of a join.</summary>
+/// <summary>Sends a new node's join request to an existing node.</summary>
 internal static class JoinClient
 {
     private const int Tries = 20,
@@ -15,8 +15,8 @@ internal static class JoinClient
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10),
         Pause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The address that this machine has towards the node of the token.</summary>
-    /// <exception cref="EosException">That node can't be reached.</exception>
+    /// <summary>Returns the local address through which this machine reaches the token's node.</summary>
+    /// <exception cref="EosException">The node is unreachable.</exception>
     public static async Task<string> OwnAddressAsync(JoinToken token, CancellationToken cancel)
     {
         var url = UrlOf(token);
@@ -34,8 +34,8 @@ internal static class JoinClient
         }
     }
 
-    /// <summary>Repeats for some seconds while the outcome is unknown.</summary>
-    /// <exception cref="EosException">It is refused, or not answered.</exception>
+    /// <summary>Requests to join, retrying temporary errors for several seconds.</summary>
+    /// <exception cref="EosException">The request is rejected, or the node does not respond.</exception>
     public static async Task<JoinGrant> AskAsync(JoinToken token, JoinRequest request, CancellationToken cancel)
     {
         using var http = DirectHttp.Client(Timeout);

@@ -5,18 +5,18 @@ using System.Text.Json;
 
 namespace Eos.Host;
 
-/// <summary>A node asks to join.</summary>
-/// <param name="Place">`host:port` of its remoting.</param>
-/// <param name="Roles">Empty: those that the instance needs.</param>
-/// <param name="Attempt">The same in each request of one data folder.</param>
+/// <summary>A node's request to join an instance.</summary>
+/// <param name="Place">The <c>host:port</c> of the node's remoting endpoint.</param>
+/// <param name="Roles">The requested roles, or empty to let the instance choose.</param>
+/// <param name="Attempt">An id that is the same in all requests from one data folder.</param>
 internal sealed record JoinRequest(string Place, ImmutableArray<string> Roles, string Attempt)
 {
     public string Geotag { get; init; } = "";
 }
 
-/// <summary>What a node needs to be part of the instance.</summary>
-/// <param name="Keytab">The text of the key file.</param>
-/// <param name="Settings">Those that all nodes must share.</param>
+/// <summary>The keys, settings and roles that a joining node receives.</summary>
+/// <param name="Keytab">The contents of the key file.</param>
+/// <param name="Settings">The settings that all nodes must share.</param>
 internal sealed record JoinGrant(
     string Keytab,
     ImmutableSortedDictionary<string, string> Settings,
@@ -24,11 +24,11 @@ internal sealed record JoinGrant(
     ImmutableArray<string> Roles
 )
 {
-    /// <summary>The text of the file of the instance's certificate authority. Null: it has none.</summary>
+    /// <summary>The contents of the instance's certificate authority file, or null if there is none.</summary>
     public string? Authority { get; init; }
 }
 
-/// <summary>The key of one token. A message is its id, a nonce, a tag and JSON, encrypted by AES-GCM.</summary>
+/// <summary>Encrypts join messages with a token's key. Format: key id, nonce, tag, AES-GCM-encrypted JSON.</summary>
 internal sealed class JoinKey(byte[] bytes)
 {
     private const int IdSize = 8,
@@ -40,7 +40,7 @@ internal sealed class JoinKey(byte[] bytes)
 
     public byte[] Bytes => bytes;
 
-    /// <summary>Of the key that a message names; null: it is too short.</summary>
+    /// <summary>Returns the key id in a message, or null if the message is too short.</summary>
     public static string? IdOf(byte[] message) =>
         message.Length < HeadSize ? null : Convert.ToHexStringLower(message, 0, IdSize);
 
@@ -55,7 +55,7 @@ internal sealed class JoinKey(byte[] bytes)
         return message;
     }
 
-    /// <returns>Null: it was not sealed with this key, or as something else.</returns>
+    /// <summary>Decrypts a message. Returns null if it was encrypted with another key or as another type.</summary>
     public T? Open<T>(byte[] message)
         where T : class
     {

@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host;
 
-/// <summary>`POST /join` at the HTTP port.</summary>
+/// <summary>Serves <c>POST /join</c> at the HTTP port.</summary>
 internal static class JoinPage
 {
     private const int LongestRequest = 4096;
 
-    /// <param name="invitations">Null: the node is starting.</param>
+    /// <param name="invitations">Null while the node is starting.</param>
     public static async Task AnswerAsync(HttpContext http, Invitations? invitations)
     {
         try

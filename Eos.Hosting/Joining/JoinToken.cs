@@ -5,16 +5,16 @@ using Eos.Kernel;
 namespace Eos.Host;
 
 /// <summary>
-/// What a new node is given: where to ask, and a secret. The secret does not travel: request and answer are encrypted
-/// with a key made from it, so each side knows that the other has it.
+/// The address and secret that a new node needs to join. The secret is never sent: request and response are encrypted
+/// with a key derived from it, which authenticates both sides.
 /// </summary>
-/// <param name="Place">`host:port` of the HTTP port of a node.</param>
+/// <param name="Place">The <c>host:port</c> of an existing node's HTTP port.</param>
 internal sealed record JoinToken(string Place, string Secret)
 {
     private const string Mark = "eosjoin:";
     private const int SecretSize = 18;
 
-    /// <summary>Takes the sealed request to the node and returns its grant. Null: its HTTP port does.</summary>
+    /// <summary>A transport that sends the encrypted request and returns the grant, or null to use HTTP.</summary>
     public Func<byte[], CancellationToken, Task<byte[]>>? Relay { get; init; }
 
     public JoinKey Key =>
@@ -30,7 +30,7 @@ internal sealed record JoinToken(string Place, string Secret)
     public static JoinToken Create(string place) =>
         new(place, Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretSize)));
 
-    /// <exception cref="EosException">EINVAL.</exception>
+    /// <exception cref="EosException">EINVAL: the token is malformed.</exception>
     public static JoinToken Parse(string text)
     {
         var bare = text.Trim();

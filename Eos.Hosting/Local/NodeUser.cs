@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace Eos.Host.Local;
 
-/// <summary>The user who runs the node can read its key and its disks, so he is root of the instance.</summary>
+/// <summary>Maps the user who runs the node to root, since that user can read its key and disks anyway.</summary>
 internal static partial class NodeUser
 {
-    /// <summary>Who the process at the other end of a Unix socket is to the instance.</summary>
+    /// <summary>Returns the instance identity of the process at the other end of a Unix socket.</summary>
     public static PeerUser Identify(Socket socket)
     {
         var peer = PeerUser.Read(socket);

@@ -4,10 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Eos.Host.Local;
 
-/// <summary>
-/// The user and group of the process that has connected to a Unix socket, as the kernel of this machine has noted them
-/// at that moment.
-/// </summary>
+/// <summary>The uid and gid of a Unix socket's peer process, as recorded by the kernel at connect time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PeerUser(uint Uid, uint Gid)
 {
@@ -15,7 +12,7 @@ public readonly record struct PeerUser(uint Uid, uint Gid)
         SoPeerCred = 17,
         CredentialBytes = 12;
 
-    /// <exception cref="SocketException">The kernel does not tell.</exception>
+    /// <exception cref="SocketException">The kernel does not provide peer credentials.</exception>
     public static PeerUser Read(Socket socket)
     {
         Span<byte> credentials = stackalloc byte[CredentialBytes]; // pid, uid, gid

@@ -9,9 +9,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Local;
 
-/// <summary>
-/// The Unix socket of a node, for people on its machine. The kernel says who is at the other end.
-/// </summary>
+/// <summary>A node's Unix socket endpoint for local users. The kernel supplies the caller's identity.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SocketDoor : IAsyncDisposable
 {
@@ -45,11 +43,11 @@ public sealed class SocketDoor : IAsyncDisposable
     public string Path { get; }
 
     /// <summary>
-    /// Opens the socket. Null: it is switched off, or can't be had here, which is said in the log: a node serves
-    /// without it.
+    /// Opens the socket. Returns null if it is disabled or cannot be created, which is logged; the node runs without
+    /// it.
     /// </summary>
-    /// <param name="usual">Where it is when the settings leave it to the data folder.</param>
-    /// <param name="key">What tickets are signed by.</param>
+    /// <param name="usual">The default path, used when the settings select the data folder.</param>
+    /// <param name="key">Returns the key that signs tickets.</param>
     public static SocketDoor? Open(
         ActorSystem system,
         IActorRef gateway,
@@ -73,14 +71,14 @@ public sealed class SocketDoor : IAsyncDisposable
     )
     {
         if (settings.Path == SocketSettings.Off || !OperatingSystem.IsLinux())
-            return null; // elsewhere the kernel does not tell who is there
+            return null; // Peer credentials are available only on Linux.
         var path = settings.Path == SocketSettings.InData ? defaultValue : settings.Path;
         var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
             if (new FileInfo(path) is { Exists: true, Length: > 0 })
                 throw new IOException("a file that is not a socket has this name");
-            File.Delete(path); // of the life before; the data folder's lock keeps out a second node
+            File.Delete(path); // Left by an earlier run; the data folder's lock excludes a second node.
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, Everybody);
             listener.Listen();

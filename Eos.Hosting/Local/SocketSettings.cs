@@ -5,14 +5,14 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Local;
 
-/// <summary>Settings of the Unix socket: `eos.socket`.</summary>
-/// <param name="Path">The file; `data`: `socket` in the data folder; `off`: none.</param>
-/// <param name="TicketLife">How long a ticket counts.</param>
-/// <param name="MaxClients">Connections at a time.</param>
+/// <summary>The Unix socket settings in <c>eos.socket</c>.</summary>
+/// <param name="Path">The socket path, <c>data</c> for <c>socket</c> in the data folder, or <c>off</c>.</param>
+/// <param name="TicketLife">The lifetime of a ticket.</param>
+/// <param name="MaxClients">The max number of concurrent connections.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SocketSettings(string Path, TimeSpan TicketLife, int MaxClients)
 {
-    /// <summary>What its connections count against.</summary>
+    /// <summary>The budget that limits the socket's connections.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
     public const string Off = "off",

@@ -7,21 +7,21 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host;
 
-/// <summary>Who belongs to the group and who is to, as any node can read it, and as its leader changes it.</summary>
-/// <param name="member">This node's member; nobody where it has none.</param>
+/// <summary>Reads the members and candidates of the Raft group on any node, and changes them on the leader.</summary>
+/// <param name="member">This node's Raft member, or <c>Nobody</c> if it has none.</param>
 internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVoters, NodeRoster roster)
 {
     private const string Members = RosterState.MembersRow,
         Candidates = "qdb/candidates/";
 
-    /// <summary>How often in a row this member must find the leader away before it takes the lead.</summary>
+    /// <summary>The number of consecutive polls with the leader outside the home site before taking over.</summary>
     private const int LooksBeforeLead = 5;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private int _looksWithLeaderAway;
 
-    /// <summary>Voters and observers, as the leader has last written them down.</summary>
+    /// <summary>Returns the voters and observers as last published by the leader.</summary>
     public async Task<ImmutableArray<string>> ReadAsync() =>
         [
             .. (await rows.ReadAsync(Members))
@@ -31,7 +31,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
 
     public Task<ImmutableSortedDictionary<string, string>> ReadCandidatesAsync() => rows.ReadAsync(Candidates);
 
-    /// <summary>Whether one more member could get a vote.</summary>
+    /// <summary>Checks whether another member at the given site could become a voter.</summary>
     public async Task<bool> HasRoomAsync(string site)
     {
         var all = (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).ToList();
@@ -51,21 +51,21 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
 
     public Task WithdrawAsync(string place) => rows.ChangeAsync(Candidates, all => all.SetItem(place, null));
 
-    /// <summary>What this node's member knows; null: there is none.</summary>
+    /// <summary>Returns the status of this node's member, or null if it has none.</summary>
     public async Task<MemberStatus?> DescribeAsync() =>
         member.IsNobody() ? null : await AskAsync<MemberStatus>(new DescribeMember());
 
-    /// <summary>Returns when the change is committed. For the leader.</summary>
+    /// <summary>Changes the membership and waits for the commit. Call only on the leader.</summary>
     public async Task ChangeAsync(RaftProtocol.Change change, MemberId other)
     {
         await OrderAsync(new ChangeMember(change, other));
         await PublishAsync();
     }
 
-    /// <summary>Asks the leader to hand over to this node's member.</summary>
+    /// <summary>Asks the leader to transfer leadership to this node's member.</summary>
     public Task LeadAsync() => OrderAsync(new Coup());
 
-    /// <summary>Takes the lead from another site, if this is the first voter of the home site that is ready.</summary>
+    /// <summary>Takes over from a leader at another site if this is the home site's first ready voter.</summary>
     public async Task LeadAtHomeAsync()
     {
         var now = roster.Last;
@@ -85,7 +85,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         await LeadAsync();
     }
 
-    /// <summary>Where this node leads: the next step that makes voters of candidates.</summary>
+    /// <summary>On the leader, takes the next step in turning candidates into voters.</summary>
     public async Task AdvanceAsync()
     {
         if (await PublishAsync() is not { } status)
@@ -122,8 +122,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         await rows.ChangeAsync(Candidates, all => VoterRules.Settle(members, all));
     }
 
-    /// <summary>Where this node leads: writes the members down.</summary>
-    /// <returns>Null: it does not lead.</returns>
+    /// <summary>On the leader, stores the member list. Returns null on any other node.</summary>
     public async Task<MemberStatus?> PublishAsync()
     {
         if (await DescribeAsync() is not { Leadership.Serves: true } status)
@@ -132,7 +131,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         return status;
     }
 
-    /// <summary>Removes a member and lets it begin again. An observer that is no candidate stays an observer.</summary>
+    /// <summary>Removes a member and adds it again. An observer that is not a candidate stays an observer.</summary>
     private async Task RejoinAsync(MemberId other, Membership now)
     {
         var staysObserver = now.Observers.Contains(other) && !(await ReadCandidatesAsync()).ContainsKey(other.Value);

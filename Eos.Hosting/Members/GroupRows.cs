@@ -5,23 +5,22 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Host;
 
-/// <summary>Texts that nodes keep in the group, beside the configuration of the instance.</summary>
+/// <summary>Reads and writes the nodes' string rows in the metadata store, next to the configuration.</summary>
 internal sealed class GroupRows(KvClient client)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>The rows below a prefix, by the rest of their keys.</summary>
-    /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
+    /// <summary>Returns the rows under a prefix, keyed by the rest of their keys.</summary>
+    /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public async Task<ImmutableSortedDictionary<string, string>> ReadAsync(string prefix) =>
         (await LookAsync(prefix)).Rows;
 
-    /// <summary>Sets one row, or removes it (null), unless it is so.</summary>
-    /// <exception cref="EosException">EAGAIN: the group does not answer; it may have happened.</exception>
+    /// <summary>Sets a row, or removes it if the value is null. Writes nothing if it is unchanged.</summary>
+    /// <exception cref="EosException">EAGAIN: no response; the change may have been applied.</exception>
     public Task SetAsync(string key, string? value) => ChangeAsync(key, rows => rows.SetItem("", value));
 
-    /// <param name="change">Makes of the rows below the prefix those that are wanted, with null for one that goes. It
-    /// is asked again if somebody else was faster, and refuses by an exception.</param>
-    /// <exception cref="EosException">EAGAIN: the group does not answer; it may have happened.</exception>
+    /// <param name="change">Returns the new rows (null removes one) or throws. Runs again on conflict.</param>
+    /// <exception cref="EosException">EAGAIN: no response; the change may have been applied.</exception>
     public async Task ChangeAsync(
         string prefix,
         Func<ImmutableSortedDictionary<string, string?>, ImmutableSortedDictionary<string, string?>> change
@@ -49,8 +48,8 @@ internal sealed class GroupRows(KvClient client)
         }
     }
 
-    /// <summary>Writes an entry that changes nothing but the version of all rows, and gives that.</summary>
-    /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
+    /// <summary>Writes an empty change to increment the version of the rows, and returns that version.</summary>
+    /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public async Task<ulong> NextVersionAsync() =>
         await client.DoAsync(
             new SetConfiguration(null, ImmutableSortedDictionary<string, string?>.Empty, null),

@@ -9,13 +9,13 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Host;
 
-/// <summary>`eos qdb …`, as the leader carries it out; `lead` is for the member that it names.</summary>
+/// <summary>Runs <c>eos qdb …</c> commands on the leader, except <c>lead</c>, which runs on the named member.</summary>
 internal sealed class MemberOrders(NodeNames names, GroupMembers members)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
     private const int LooksForLead = 100;
 
-    /// <returns>Null: another node is meant.</returns>
+    /// <returns>The response, or null if the command is for another node.</returns>
     public async Task<Answer?> RunAsync(Order order)
     {
         if (await members.DescribeAsync() is not { } status)

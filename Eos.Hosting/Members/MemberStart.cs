@@ -8,8 +8,8 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Host;
 
 /// <summary>
-/// Starts a node's member of the group, and repairs it. A member that finds damage restarts the node, because only a
-/// start replaces its files. A member with a damaged log leaves the group and joins it again with an empty folder.
+/// Starts and repairs a node's Raft member. A member that detects corruption restarts the node, because its files are
+/// replaced only at startup. A member with a corrupt log leaves the group and rejoins with an empty folder.
 /// </summary>
 internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCard info)
 {
@@ -29,7 +29,7 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
         }
     }
 
-    /// <summary>The data folder belongs to this process, so only an earlier incarnation can hold the log.</summary>
+    /// <summary>This process owns the data folder, so only an earlier incarnation can hold the log.</summary>
     private Task<QdbMember.Started> StartAsync() =>
         QdbMember.StartAsync(system, folder.Qdb, info, OnStopped, inUse =>
             system.Log.Info("waits for the incarnation before, which still writes its state: {0}", inUse.What)
@@ -44,7 +44,7 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
         _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
-    /// <summary>Returns false if there is no group to join. The files stay until the others have agreed.</summary>
+    /// <summary>Returns false if there is no group to rejoin. Keeps the files until the other members agree.</summary>
     private async Task<bool> RejoinAsync(RaftLogRefused damage, CancellationToken cancel)
     {
         var (self, files, known) = QdbMember.ReadPeers(system, folder.Qdb);

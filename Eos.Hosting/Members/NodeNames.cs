@@ -3,28 +3,28 @@ using Eos.Roster;
 
 namespace Eos.Host;
 
-/// <summary>Which node an administrator means: by its name, one of its addresses, or its host.</summary>
+/// <summary>Resolves the node that an administrator specifies by name, address or host.</summary>
 internal sealed class NodeNames(NodeRoster roster)
 {
-    /// <summary>Longer than a session or an uplink outlives its node, by default.</summary>
+    /// <summary>Enough polls to outlast the default timeout of a session or an uplink.</summary>
     private const int LooksForEnd = 28;
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
 
     public NodeInfo Self => roster.Self;
 
-    /// <summary>Of `host:port`.</summary>
+    /// <summary>Returns the host part of <c>host:port</c>.</summary>
     public static string HostOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
 
-    /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
+    /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public async Task<RosterState> ReadAsync() =>
         await roster.ReadAsync() ?? throw new EosException(Errno.TryAgain, "the metadata store does not answer");
 
-    /// <exception cref="EosException">EINVAL: the word may mean other nodes too.</exception>
+    /// <exception cref="EosException">EINVAL: the name also matches other nodes.</exception>
     public async Task<bool> IsSelfAsync(string text) =>
         Self.IsMeantBy(text) && Find(await ReadAsync(), text) is not null;
 
-    /// <summary>Waits until a node that has just died is known to be away.</summary>
+    /// <summary>Checks whether a node is running, waiting long enough to detect one that has just died.</summary>
     public async Task<bool> KeepsRunningAsync(NodeInfo node)
     {
         using var timer = new PeriodicTimer(Look);
@@ -37,8 +37,8 @@ internal sealed class NodeNames(NodeRoster roster)
         return true;
     }
 
-    /// <summary>Null: it means none.</summary>
-    /// <exception cref="EosException">EINVAL: it may mean several.</exception>
+    /// <summary>Returns the matching node, or null if there is none.</summary>
+    /// <exception cref="EosException">EINVAL: several nodes match.</exception>
     public static NodeInfo? Find(RosterState all, string text) =>
         all.NodeInfos.Where(info => info.IsMeantBy(text)).ToList() switch
         {

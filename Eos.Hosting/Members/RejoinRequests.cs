@@ -3,8 +3,8 @@ using Eos.Raft;
 namespace Eos.Host;
 
 /// <summary>
-/// The members with a damaged log that ask the leader to remove them and add them again. The leader deletes a request
-/// after the removal is committed. Only then may the member forget its vote and its entries.
+/// Stores the requests of members with a corrupt log to be removed and added again. The leader deletes a request after
+/// the removal is committed. Only then may the member discard its vote and its log.
 /// </summary>
 internal sealed class RejoinRequests(GroupRows rows)
 {
@@ -13,7 +13,7 @@ internal sealed class RejoinRequests(GroupRows rows)
     public async Task<List<MemberId>> ReadAsync() =>
         [.. (await rows.ReadAsync(Prefix)).Keys.Select(place => new MemberId(place))];
 
-    /// <summary>Returns false for a member that an administrator has removed: it must not come back.</summary>
+    /// <summary>Requests a rejoin. Returns false for a member that an administrator has removed for good.</summary>
     public async Task<bool> AskAsync(MemberId member)
     {
         var members = (await rows.ReadAsync(Roster.RosterState.MembersRow)).GetValueOrDefault("");

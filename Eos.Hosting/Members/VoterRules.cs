@@ -5,17 +5,17 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Host;
 
 /// <summary>
-/// How candidates become voters: each is added as an observer, and they are promoted while that leads to an odd number
-/// of voters, since an even number survives no more failures than one less. Observers that are no candidates stay what
-/// an administrator has made them. Pure.
+/// Decides how candidates become voters. Each is added as an observer, then promoted only to reach an odd number of
+/// voters, since an even number tolerates no more failures than one fewer. Observers that are not candidates are left
+/// as the administrator set them.
 /// </summary>
 internal static class VoterRules
 {
-    /// <summary>What a candidate is: not added yet, or added.</summary>
+    /// <summary>The states of a candidate: not yet added, or added as an observer.</summary>
     public const string New = "new",
         Added = "added";
 
-    /// <summary>The next change of the membership; null: none is due.</summary>
+    /// <summary>Returns the next membership change, or null if none is needed.</summary>
     public static (Change Change, MemberId Member)? Next(
         Membership members,
         IReadOnlyDictionary<string, string> candidates,
@@ -38,7 +38,7 @@ internal static class VoterRules
             : null;
     }
 
-    /// <summary>A candidate and the voter whose place it takes, if its site has at least two voters fewer.</summary>
+    /// <summary>Finds a candidate to replace a voter whose site has at least two more voters than its own.</summary>
     public static (MemberId Candidate, MemberId Voter)? FindSwap(
         Membership members,
         IEnumerable<MemberId> ready,
@@ -59,7 +59,7 @@ internal static class VoterRules
             select ((MemberId, MemberId)?)(candidate, voter)
         ).FirstOrDefault();
 
-    /// <summary>What is left of the candidates: who votes or was removed is none any more (null).</summary>
+    /// <summary>Updates the candidates' states, with null for those that became voters or were removed.</summary>
     public static ImmutableSortedDictionary<string, string?> Settle(
         Membership members,
         ImmutableSortedDictionary<string, string?> candidates

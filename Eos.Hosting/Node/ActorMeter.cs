@@ -3,9 +3,7 @@ using Akka.Actor;
 
 namespace Eos.Host;
 
-/// <summary>
-/// What the actors of a node have to do: the meter `Eos.Actors`. They are counted when somebody reads it.
-/// </summary>
+/// <summary>Publishes actor and mailbox counts in the meter <c>Eos.Actors</c>. They are counted on demand.</summary>
 internal sealed class ActorMeter : IDisposable
 {
     private readonly Meter _meter = new("Eos.Actors");

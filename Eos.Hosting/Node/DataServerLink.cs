@@ -6,7 +6,7 @@ using Eos.Uplinks;
 
 namespace Eos.Host;
 
-/// <summary>How a data server asks for its open files: at its own node's gateway, by its uplink, or at any.</summary>
+/// <summary>Connects a data server to a gateway: its own node's, its uplink's, or any in the cluster.</summary>
 internal static class DataServerLink
 {
     private static readonly GatewayProtocol.Claim Claim = new(0, 0, "root", "localhost", "fst");

@@ -3,14 +3,12 @@ using Eos.Client;
 
 namespace Eos.Host;
 
-/// <summary>
-/// `node drain` waits for transfers, not for requests that came just before it. Users by HTTP don't repeat those.
-/// </summary>
+/// <summary>Lets a drained node finish its requests: draining awaits only transfers; HTTP users do not retry.</summary>
 internal static class DrainedStop
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>A drained node that is asked to stop keeps its gateway while the client waits for an answer.</summary>
+    /// <summary>Delays the shutdown of a drained node's gateway while the client has pending requests.</summary>
     public static void AnswerFirst(ActorSystem system, EosClient client, Func<bool> isDrained)
     {
         const string Phase = CoordinatedShutdown.PhaseServiceRequestsDone;

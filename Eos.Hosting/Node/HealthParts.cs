@@ -4,7 +4,7 @@ using Eos.Uplinks;
 
 namespace Eos.Host;
 
-/// <summary>What `/health` says of a node's place in the instance.</summary>
+/// <summary>Builds the cluster, session and Raft member entries of <c>/health</c>.</summary>
 internal static class HealthParts
 {
     public static List<KeyValuePair<string, string>> Of(Cluster cluster, bool holdsSession) =>

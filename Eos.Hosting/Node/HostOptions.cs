@@ -5,14 +5,13 @@ using Eos.Host.Http;
 
 namespace Eos.Host;
 
-/// <summary>The command line of a node.</summary>
-/// <param name="Data">The folder that holds everything that the node owns.</param>
-/// <param name="Name">Name of the node, for people.</param>
-/// <param name="Roles">Any of qdb, mgm, fst.</param>
-/// <param name="Members">host:port of the members of the replicated group; none: as the settings say, else this
-///     node alone.</param>
-/// <param name="ConfigFile">HOCON that overrides what Eos ships.</param>
-/// <param name="Overrides">key=value pairs that override everything.</param>
+/// <summary>The command-line options of a node.</summary>
+/// <param name="Data">The folder that holds all of the node's state.</param>
+/// <param name="Name">The display name of the node.</param>
+/// <param name="Roles">Any of qdb, mgm and fst.</param>
+/// <param name="Members">The host:port of each Raft member; if empty, from the settings or just this node.</param>
+/// <param name="ConfigFile">A HOCON file that overrides the defaults.</param>
+/// <param name="Overrides">The key=value pairs that override all other settings.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HostOptions(
     string Data,
@@ -83,19 +82,19 @@ public sealed record HostOptions(
 
     internal string? Host { get; init; }
 
-    /// <summary>The settings that `--bind`, `--tls` and `--posix` stand for. The data folder remembers them.</summary>
+    /// <summary>The settings from --bind, --tls and --posix. They are saved in the data folder.</summary>
     internal ImmutableDictionary<string, string> Shorthands { get; init; } = [];
 
     internal ImmutableArray<string> Disks { get; init; } = [];
 
     internal NodeProtocols Protocols { get; init; } = NodeProtocols.All;
 
-    /// <summary>The settings that an embedding application gives in place of a file.</summary>
+    /// <summary>The settings that an embedding application supplies instead of a file.</summary>
     internal Config Embedded { get; init; } = Config.Empty;
 
     internal JoinToken? Token { get; init; }
 
-    /// <summary>The token counts although the node has run before.</summary>
+    /// <summary>Whether to use the join token even though the node has run before.</summary>
     internal bool Rejoins { get; init; }
 
     internal bool HasName { get; init; }
@@ -106,11 +105,11 @@ public sealed record HostOptions(
 
     internal bool OnlyChecks { get; init; }
 
-    /// <summary>When it serves, it prints a token for the next node.</summary>
+    /// <summary>Whether to print a join token for the next node once this node is serving.</summary>
     internal bool PrintsToken { get; init; }
 
-    /// <exception cref="ConfigurationException">The command line is wrong; the text says how.</exception>
-    /// <exception cref="Kernel.EosException">The join token is none.</exception>
+    /// <exception cref="ConfigurationException">The command line is invalid.</exception>
+    /// <exception cref="Kernel.EosException">The join token is malformed.</exception>
     public static HostOptions Parse(IReadOnlyList<string> args)
     {
         var given = new ParsedOptions(args, maxOperands: 0, KnownOptions);

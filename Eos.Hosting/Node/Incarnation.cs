@@ -67,20 +67,18 @@ internal sealed class Incarnation
 
     public NodeRuntime Runtime { get; }
 
-    /// <summary>Null until the node serves.</summary>
+    /// <summary>The node's admin service, or null until the node is serving.</summary>
     public NodeAdmin? Admin => _isServing ? _admin : null;
 
     public NodePorts Ports { get; private set; } = new(0, 0, 0, 0);
 
-    /// <summary>`up` while it serves; else what it waits for.</summary>
+    /// <summary>The node's state: <c>up</c> while it is serving, otherwise what it is waiting for.</summary>
     public string State { get; private set; } = "starting";
 
-    /// <summary>
-    /// While the member applies its log again: the entry that it has come to and the last, "12000/50000"; else empty.
-    /// </summary>
+    /// <summary>The log replay progress as applied and last entry, such as "12000/50000", or else empty.</summary>
     public string Applied { get; private set; } = "";
 
-    /// <summary>Returns when the node serves; closes the endpoints when the actor system has ended.</summary>
+    /// <summary>Starts the node's components, and returns when the node is serving or shutting down.</summary>
     public async Task BringUpAsync()
     {
         _ = _system.WhenTerminated.ContinueWith(_ => _ended.CancelAsync(), TaskScheduler.Default).Unwrap();
@@ -155,7 +153,7 @@ internal sealed class Incarnation
         );
     }
 
-    /// <summary>Whether the instance counts this node as alive.</summary>
+    /// <summary>Whether the instance considers this node alive.</summary>
     private bool Holds => _uplink?.Now.Holds ?? (_group.HasSession && _group.Session.Holds);
 
     private async Task OpenEndpointsAsync()
@@ -209,7 +207,9 @@ internal sealed class Incarnation
             Console.WriteLine($"the next node joins with:  eos server --data DIR --join {await admin.InviteAsync()}");
     }
 
-    /// <summary>Looks at session and member, also while the node comes up: without space it may never be up.</summary>
+    /// <summary>
+    /// Polls the session and the Raft member, even during startup, which a full disk may block forever.
+    /// </summary>
     private async Task WatchAsync(IActorRef member)
     {
         using var meter = new NodeMeter(_system.Settings.Config, () => _member);
@@ -226,7 +226,7 @@ internal sealed class Incarnation
             }
             catch (AskTimeoutException)
             {
-                // it is busy, or ending
+                // The member is busy or stopping.
             }
             if (_ended.IsCancellationRequested)
                 return;
@@ -253,8 +253,8 @@ internal sealed class Incarnation
     private bool HasTrouble => _member?.Health is { } health && health.Trouble.Length + health.Stopped.Length > 0;
 
     /// <summary>
-    /// A node whose session does not hold answers for no directory; one whose member's disk refuses, or that has
-    /// stopped, needs help, which is more to say.
+    /// The state to report. Without a valid session, a node serves no directories. A member with a disk error or a
+    /// stopped member takes precedence, because it needs an operator.
     /// </summary>
     private string Standing =>
         HasTrouble ? Trouble
@@ -268,9 +268,7 @@ internal sealed class Incarnation
         Become(Standing);
     }
 
-    /// <summary>
-    /// Whoever ends it and whoever watches it say so on different threads; after the end nothing else is said.
-    /// </summary>
+    /// <summary>Sets the state. Shutdown and polling call this on different threads; <c>down</c> is final.</summary>
     private void Become(string state)
     {
         lock (_becoming)

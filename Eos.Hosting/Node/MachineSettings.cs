@@ -4,10 +4,10 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>The settings that only a node in a process of its own has.</summary>
-/// <param name="Disks">Paths of disks.</param>
-/// <param name="Voters">Of the group, as far as it takes them by itself.</param>
-/// <param name="TokenLife">Of a join token.</param>
+/// <summary>The settings that apply only to a node in its own process.</summary>
+/// <param name="Disks">The paths of the disks.</param>
+/// <param name="Voters">The max number of voters that the Raft group promotes automatically.</param>
+/// <param name="TokenLife">The lifetime of a join token.</param>
 internal sealed record MachineSettings(
     ImmutableArray<string> Disks,
     int Voters,
@@ -15,7 +15,7 @@ internal sealed record MachineSettings(
     BackupSettings Backup
 )
 {
-    /// <param name="eos">The section `eos`.</param>
+    /// <param name="eos">The <c>eos</c> section.</param>
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static MachineSettings From(Settings eos)
     {

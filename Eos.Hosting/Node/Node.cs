@@ -23,10 +23,12 @@ public sealed class Node(HostOptions options, DataFolder folder)
     private long _said;
     private NodePorts _ports = new(0, 0, 0, 0);
 
-    /// <summary>Fails when the first incarnation could not come up, or metadata are damaged beyond repair.</summary>
+    /// <summary>
+    /// A task that faults if the first incarnation fails to start or metadata is corrupt beyond repair.
+    /// </summary>
     public Task Failed => _failed.Task;
 
-    /// <summary>Ends when the endpoints of the last incarnation are closed.</summary>
+    /// <summary>A task that completes when the last incarnation's endpoints are closed.</summary>
     public Task Closed => _closing;
 
     public TimeSpan RestartPause => _settings.RestartPause;
@@ -35,20 +37,18 @@ public sealed class Node(HostOptions options, DataFolder folder)
 
     internal TraceSettings Traces => TraceSettings.From(new Settings(_config, "eos.traces"));
 
-    /// <summary>
-    /// Waits until the port by which others know this node is free. Once, before the first incarnation.
-    /// </summary>
+    /// <summary>Waits until the node's remoting port is free. Call once, before the first incarnation.</summary>
     public async Task TakePortAsync() =>
         _ports = _ports with { Remoting = await RemotingPort.TakeAsync(_config, folder, _settings.PortPatience) };
 
-    /// <summary>Is told of each actor system before anything runs in it.</summary>
+    /// <summary>Called with each new actor system before anything runs in it.</summary>
     internal Action<ActorSystem>? Created { get; init; }
 
-    /// <summary>Is told of each incarnation that has come up.</summary>
+    /// <summary>Called for each incarnation that has started successfully.</summary>
     internal Action<ActorSystem, Incarnation>? Started { get; init; }
 
-    /// <summary>Runs incarnations until it is asked to stop, or <see cref="Failed"/>.</summary>
-    /// <param name="report">Is told why a further incarnation could not start.</param>
+    /// <summary>Runs incarnations until cancelled or until <see cref="Failed"/> faults.</summary>
+    /// <param name="report">Receives the error message if a later incarnation fails to start.</param>
     internal async Task RunAsync(Action<string> report, CancellationToken stop)
     {
         await TakePortAsync();
@@ -64,7 +64,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
         await first;
     }
 
-    /// <summary>Starts the next incarnation; it goes on coming up after this returns.</summary>
+    /// <summary>Starts the next incarnation. Its startup continues in the background.</summary>
     public ActorSystem Start()
     {
         var system = ActorSystem.Create("eos", Pinned().WithFallback(_config));
@@ -73,7 +73,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
         return system;
     }
 
-    /// <summary>The ports of the incarnation before: others know this node by them.</summary>
+    /// <summary>Returns settings that keep the previous incarnation's ports, which other nodes use.</summary>
     private Config Pinned() =>
         ConfigurationFactory.ParseString(
             string.Join(
@@ -128,11 +128,10 @@ public sealed class Node(HostOptions options, DataFolder folder)
     }
 
     /// <summary>
-    /// One at a time, so that the last that is said is what the file says. A disk without room keeps nobody from
-    /// serving: what could not be written is written later.
+    /// Writes the status file under a lock, so the latest status wins. A failed write, as on a full disk, does not stop
+    /// the node and is retried later.
     /// </summary>
-    /// <param name="late">What was said last when this could not be written: said only if nothing newer has been;
-    ///     null: this is new.</param>
+    /// <param name="late">For a retry, the failed write's sequence number; a newer write cancels the retry.</param>
     private void Say(ActorSystem system, Incarnation incarnation, long? late = null)
     {
         lock (_saying)
@@ -142,8 +141,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
             var turn = ++_said;
             var host = _settings.Host;
             var ports = incarnation.Ports;
-            // the port that remoting binds is the one that was taken; others may know this node by another
-            // (public-port)
+            // Keep the bound remoting port; other nodes may use a different one (public-port).
             if (ports.Remoting != 0)
                 _ports = ports with { Remoting = _ports.Remoting };
             try
@@ -169,7 +167,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
         }
     }
 
-    /// <summary>Also when the actor system has ended; but not when there is something newer to say.</summary>
+    /// <summary>Retries a status write, even after the actor system has terminated, unless it is superseded.</summary>
     private async Task SayLaterAsync(long turn, ActorSystem system, Incarnation incarnation)
     {
         await Task.Delay(RestartPause);

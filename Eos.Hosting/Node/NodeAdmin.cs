@@ -14,11 +14,11 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>What the administration of a node works with.</summary>
-/// <param name="HttpPlace">`host:port` of its HTTP port, which is 0 if it has none.</param>
-/// <param name="Member">Its member of the group; null: it has none.</param>
-/// <param name="Root">Reaches a gateway as root.</param>
-/// <param name="Disks">Null: it has not the role fst.</param>
+/// <summary>The dependencies of <see cref="NodeAdmin"/>.</summary>
+/// <param name="HttpPlace">The <c>host:port</c> of the HTTP port; the port is 0 if there is none.</param>
+/// <param name="Member">The node's Raft member, or null if it has none.</param>
+/// <param name="Root">A gateway client with root rights.</param>
+/// <param name="Disks">The node's disks, or null without the fst role.</param>
 internal sealed record NodeAdminParts(
     ActorSystem System,
     DataFolder Folder,
@@ -30,7 +30,7 @@ internal sealed record NodeAdminParts(
 );
 
 /// <summary>
-/// Carries out the commands for this node's disks, member, tokens and backups, and does what of that is due by itself.
+/// Runs the admin commands and periodic tasks for this node's disks, Raft member, tokens and backups.
 /// </summary>
 internal sealed class NodeAdmin
 {
@@ -76,10 +76,10 @@ internal sealed class NodeAdmin
 
     private NodeInfo Self => _names.Self;
 
-    /// <summary>An embedded node may have no HTTP port. Its peers join through the application's cluster.</summary>
+    /// <summary>False for an embedded node without an HTTP port; peers join via the application's cluster.</summary>
     private bool TakesJoins => !_parts.HttpPlace.EndsWith(":0", StringComparison.Ordinal);
 
-    /// <summary>Takes orders before the node's gateway serves; they wait for the rest of the start.</summary>
+    /// <summary>Accepts admin commands before the gateway is serving; they wait for startup to finish.</summary>
     public static void Listen(ActorSystem system, string place, Task<NodeAdmin> admin) =>
         system.ActorOf(Props.Create(() => new Receiver(place, admin)), Name);
 
@@ -98,7 +98,7 @@ internal sealed class NodeAdmin
 
     public Task<JoinToken> InviteAsync() => Invitations.InviteAsync(_settings.TokenLife);
 
-    /// <summary>A node must find the group also when all members that it was told of at first are gone.</summary>
+    /// <summary>Saves the member list, so the node finds the Raft group after all initial members are gone.</summary>
     private Task FollowMembersAsync()
     {
         string[] members = [.. _parts.Roster.Last.Members.Remove(Self.Place)];
@@ -160,7 +160,7 @@ internal sealed class NodeAdmin
             _ => null,
         };
 
-    /// <summary>The node that is named, else the one that was asked, else the leader.</summary>
+    /// <summary>Checks whether to run a backup here: on the named node, else the contacted one or the leader.</summary>
     private async Task<bool> IsForBackupAsync(Order order) =>
         order.Option("node") is { Length: > 0 } node
             ? await _names.IsSelfAsync(node)
@@ -187,7 +187,7 @@ internal sealed class NodeAdmin
         return new Answer(Self.Place, [record], [.. before, token]);
     }
 
-    /// <summary>Takes a lost node out of the instance. Each step can be repeated.</summary>
+    /// <summary>Removes a lost node from the instance. Each step is idempotent.</summary>
     private async Task<Answer> ReplaceAsync(string arg)
     {
         var root = _parts.Root;
@@ -213,7 +213,7 @@ internal sealed class NodeAdmin
 
     private sealed class Receiver : ReceiveActor
     {
-        /// <summary>Less than the gateway waits for an answer.</summary>
+        /// <summary>The max wait for startup, which is shorter than the gateway's timeout.</summary>
         private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
         public Receiver(string place, Task<NodeAdmin> admin) =>

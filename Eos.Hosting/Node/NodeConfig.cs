@@ -8,8 +8,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// The settings of a node, the strongest first: --set, --config, what its folder remembers, what follows from folder
-/// and roles, the keys, what Eos ships.
+/// Builds a node's settings. In order of precedence: --set, --config, settings saved in the data folder, settings
+/// derived from the folder and roles, the keys, and the defaults.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeConfig
@@ -38,9 +38,7 @@ public static class NodeConfig
         return Levels(all).WithFallback(all);
     }
 
-    /// <summary>
-    /// Where the ports listen, unless their own settings say it. A node with a name listens for others.
-    /// </summary>
+    /// <summary>Returns the default bind addresses. A node with a host name accepts remote connections.</summary>
     internal static Config Listening(Config given)
     {
         var node = new Settings(given.SafeWithFallback(Settings.Reference), "eos.node");
@@ -54,13 +52,13 @@ public static class NodeConfig
         return ConfigurationFactory.ParseString($"{RemotingBindKey} = {Quoted(remoting)}\n{name}\n{ports}");
     }
 
-    /// <summary>The engine's level can't change while it runs: see <see cref="Logs.NodeLogger"/>.</summary>
+    /// <summary>Sets Akka's log level to DEBUG, as it is fixed at runtime; see <see cref="Logs.NodeLogger"/>.</summary>
     private static Config Levels(Config all) =>
         ConfigurationFactory.ParseString(
             $"akka.loglevel = DEBUG\neos.log.level = \"{all.GetString("akka.loglevel", "INFO")}\""
         );
 
-    /// <summary>What stands on the command line and in the file that it names.</summary>
+    /// <summary>Returns the settings from the command line and its configuration file.</summary>
     public static Config Given(HostOptions options)
     {
         var pairs = options.Overrides.Reverse().Concat(options.Shorthands.Select(one => $"{one.Key}={one.Value}"));
@@ -71,13 +69,11 @@ public static class NodeConfig
         return given.SafeWithFallback(options.Embedded);
     }
 
-    /// <summary>The same with what the data folder remembers behind it.</summary>
+    /// <summary>Returns the given settings, falling back to those saved in the data folder.</summary>
     internal static Config Remembered(HostOptions options) =>
         Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
 
-    /// <summary>
-    /// Says that members of the group can't reach this node, and which setting opens it; null: they can.
-    /// </summary>
+    /// <summary>Returns a warning if other Raft members cannot reach this node, or null if they can.</summary>
     public static string? Isolation(HostSettings settings, IEnumerable<string> members)
     {
         if (!HostSettings.IsLoopback(settings.Host))
@@ -93,9 +89,9 @@ public static class NodeConfig
     }
 
     /// <summary>
-    /// Before anything in the data folder is touched, which nodes of the earlier version must find as they left it.
+    /// Rejects an incompatible cluster before the data folder is modified, so the earlier version can still use it.
     /// </summary>
-    /// <exception cref="EosException">A member of the group runs one.</exception>
+    /// <exception cref="EosException">A Raft member runs an earlier, incompatible version.</exception>
     public static async Task RefuseEarlierVersionsAsync(HostOptions options)
     {
         var given = Remembered(options);
@@ -111,7 +107,7 @@ public static class NodeConfig
         );
     }
 
-    /// <summary>A list is written as in a file, or as words with commas between.</summary>
+    /// <summary>Parses <c>KEY=VALUE</c>. A list may use HOCON syntax or be comma-separated.</summary>
     internal static Config Pair(string pair)
     {
         var (key, value) = (pair[..pair.IndexOf('=')].Trim(), pair[(pair.IndexOf('=') + 1)..]);

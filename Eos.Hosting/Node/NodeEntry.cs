@@ -11,12 +11,12 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>Takes a node into its instance: by an uplink if it has disks only, else into the cluster.</summary>
+/// <summary>Connects a node to its instance: by an uplink if it has only disks, else as a cluster member.</summary>
 internal static class NodeEntry
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A node with disks only is a member too while a gateway runs that knows no uplinks.</summary>
+    /// <summary>Connects the node. A disk-only node joins the cluster if a gateway lacks uplink support.</summary>
     public static async Task<EosGroup> EnterAsync(
         ActorSystem system,
         HostOptions options,
@@ -36,7 +36,7 @@ internal static class NodeEntry
         return group with { Shards = await formed.Task.WaitAsync(ended) };
     }
 
-    /// <summary>Returns when a gateway has heard of all nodes with uplinks, or has waited two heartbeats.</summary>
+    /// <summary>Waits until all nodes with uplinks have reported to the gateway, for at most two heartbeats.</summary>
     public static async Task HearUplinksAsync(ActorSystem system, NodeRoster roster, CancellationToken ended)
     {
         using var timer = new PeriodicTimer(Look);
@@ -45,7 +45,7 @@ internal static class NodeEntry
             await timer.WaitForNextTickAsync(ended);
     }
 
-    /// <returns>Null: a gateway is too old.</returns>
+    /// <returns>The uplink, or null if a gateway is too old to support uplinks.</returns>
     private static async Task<Uplink?> LinkAsync(ActorSystem system, CancellationToken ended)
     {
         var settings = UplinkSettingsOf(system);

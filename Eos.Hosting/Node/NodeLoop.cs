@@ -5,28 +5,28 @@ using Akka.Remote;
 namespace Eos.Host;
 
 /// <summary>
-/// Keeps a node alive: starts an actor system, and starts another when it ended without having been asked to, because
-/// the node was downed, quarantined by others, or failed. Each is a new incarnation that joins the cluster again.
+/// Keeps a node running by starting a new actor system whenever the current one ends unexpectedly, because it was
+/// downed, was quarantined or failed. Each is a new incarnation that rejoins the cluster.
 /// </summary>
-/// <param name="start">Starts one incarnation with everything in it; called again for the next.</param>
-/// <param name="pause">The wait before the next incarnation; long enough that a node which can't start doesn't
-///     spin.</param>
-/// <param name="failed">Hears why a further incarnation could not start; it is tried again after the pause.</param>
+/// <param name="start">Starts one complete incarnation.</param>
+/// <param name="pause">The delay before a restart, so that a node that cannot start does not spin.</param>
+/// <param name="failed">Called if a later incarnation fails to start; it is retried after the pause.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exception> failed)
 {
     private volatile ActorSystem? _current;
     private int _incarnations;
 
-    /// <summary>The present incarnation; null between two and before the first.</summary>
+    /// <summary>The current incarnation, or null before the first and between two.</summary>
     public ActorSystem? Current => _current;
 
-    /// <summary>How many have been started.</summary>
+    /// <summary>The number of incarnations started so far.</summary>
     public int Incarnations => _incarnations;
 
-    /// <summary>Runs until asked to stop; then lets the node leave in good order and ends with it.</summary>
-    /// <exception cref="Exception">What <c>start</c> throws the first time: a node that never ran is not tried
-    ///     again.</exception>
+    /// <summary>Runs until cancelled, then shuts the node down gracefully.</summary>
+    /// <exception cref="Exception">
+    /// The first call of <c>start</c> threw; a node that never ran is not retried.
+    /// </exception>
     public async Task Run(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -47,7 +47,7 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
         }
         catch (Exception e) when (_incarnations > 0 && !stop.IsCancellationRequested)
         {
-            // perhaps the port is still held by the incarnation before
+            // The previous incarnation may still hold the port.
             failed(e);
             return null;
         }
@@ -61,7 +61,7 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
         }
         catch (InvalidOperationException)
         {
-            // it is ending already
+            // The actor system is already terminating.
         }
         await using (
             stop.Register(() => _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance))
@@ -83,11 +83,11 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
         }
         catch (OperationCanceledException)
         {
-            // asked to stop while resting
+            // The loop was stopped during the pause.
         }
     }
 
-    /// <summary>Ends the incarnation when another node says that it does not talk to it any more.</summary>
+    /// <summary>Shuts down the incarnation when another node has quarantined it.</summary>
     private sealed class QuarantineWatcher : ReceiveActor
     {
         public QuarantineWatcher() =>
@@ -95,7 +95,7 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
             {
                 Akka.Cluster.Cluster.Get(Context.System).Down(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
 
-                // a node that is no member is not ended by that
+                // Downing alone does not stop a node that is not a cluster member.
                 CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
             });
 

@@ -11,11 +11,11 @@ using Eos.Uplinks;
 
 namespace Eos.Host;
 
-/// <summary>Enters a node of the program `eos` in the roster of its instance.</summary>
+/// <summary>Registers a node of the <c>eos</c> program in its instance's roster.</summary>
 internal static class NodeMembership
 {
-    /// <summary>Returns when the node has the keys and the format of the instance, which it then follows.</summary>
-    /// <exception cref="EosException">ENOTSUP: this build does not know the format of the instance.</exception>
+    /// <summary>Waits until the node has the instance's keys and format, then keeps them up to date.</summary>
+    /// <exception cref="EosException">ENOTSUP: this build does not support the instance's format.</exception>
     public static async Task<NodeRoster> JoinAsync(
         ActorSystem system,
         string name,

@@ -6,12 +6,12 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host;
 
-/// <summary>This node's member of the metadata store, and its certificates, for `/metrics`.</summary>
+/// <summary>Publishes metrics for this node's Raft member and certificates at <c>/metrics</c>.</summary>
 internal sealed class NodeMeter : IDisposable
 {
     private readonly Meter _meter = new("Eos.Node");
 
-    /// <param name="member">Null: the node is no member.</param>
+    /// <param name="member">Returns the member's status, or null if the node has no member.</param>
     public NodeMeter(Config config, Func<MemberStatus?> member)
     {
         Gauge("eos_qdb_has_leader", "1: this member knows a leader", status =>
@@ -24,7 +24,7 @@ internal sealed class NodeMeter : IDisposable
             status.Health.Trouble.Length + status.Health.Stopped.Length > 0 ? 1 : 0
         );
 
-        // a port shows the certificate that it has read at the start, whatever happens to the file
+        // The expiry times are read once at startup; later changes to the files are not reflected.
         Measurement<long>[] expiries =
         [
             .. config.GetBoolean("eos.http.enable-ssl") ? ExpiryOf("https", config, "eos.http.ssl") : [],
@@ -55,7 +55,7 @@ internal sealed class NodeMeter : IDisposable
         return Leads(status) ? status.Membership.Voters.Intersect(members).Count : 0;
     }
 
-    /// <summary>None: the port has no file of its own, or has refused it.</summary>
+    /// <summary>Returns a certificate's expiry, or nothing if its file is missing or not valid PKCS#12.</summary>
     private static Measurement<long>[] ExpiryOf(string port, Config config, string section)
     {
         var path = config.GetString($"{section}.certificate.path");

@@ -20,11 +20,11 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// What every node runs, wherever its metadata are stored: endpoints, gateway, socket and disks. The steps are called
-/// in the order in which they stand here.
+/// Runs the components of every node, whatever its metadata store: endpoints, gateway, socket and disks. Call the
+/// startup methods in their order of declaration.
 /// </summary>
-/// <param name="config">The settings of the endpoints.</param>
-/// <param name="keys">The keys that sign capabilities. Null while the node does not have them.</param>
+/// <param name="config">The endpoint settings.</param>
+/// <param name="keys">Returns the capability signing keys, or null until the node has them.</param>
 internal sealed class NodeRuntime(
     ActorSystem system,
     Config config,
@@ -50,21 +50,21 @@ internal sealed class NodeRuntime(
 
     public EosHandles Handles => _eos ?? throw Starting();
 
-    /// <summary>The client of the endpoints, for a node with a gateway.</summary>
+    /// <summary>The client that the endpoints use. Available only on a node with a gateway.</summary>
     public EosClient PortClient => _portClient ?? throw Starting();
 
-    /// <summary>Reaches a gateway as root.</summary>
+    /// <summary>A gateway client with root rights.</summary>
     public EosClient Root => _root ?? throw Starting();
 
-    /// <summary>Null: the node has no disks, or has not started them.</summary>
+    /// <summary>The node's disks, or null if it has none or they have not started.</summary>
     public NodeDisks? Disks => _disks;
 
-    /// <summary>What all filesystems of the node have in common.</summary>
+    /// <summary>The identity fields that all filesystems of the node share.</summary>
     public FstProtocol.FsIdentity Template => NodeFilesystems.TemplateOf(settings, Ports.Fst, Ports.RootFst);
 
     private CapabilityKeys Keys => keys() ?? throw Starting();
 
-    /// <summary>Until the filesystems are there, a capability for them would look like one for another node.</summary>
+    /// <summary>Throws until the filesystems start, or their capabilities would seem to be for another node.</summary>
     private CapabilityKeys DataKeys => Filesystems.Count > 0 ? Keys : throw Starting();
 
     private IReadOnlyDictionary<FsId, EosFilesystem> Filesystems =>
@@ -96,7 +96,7 @@ internal sealed class NodeRuntime(
             CancellationToken.None,
             () => SignedTicket.KeyOf(Keys.Current),
             options.Protocols.HasFlag(NodeProtocols.Root) ? root : null,
-            // A lambda, so that the assembly of the commands is loaded only when one runs.
+            // A lambda, so that the command assembly is loaded only when a command runs.
             (caller, args, endpoint, output, errors, cancel) =>
                 CommandService.RunAsync(caller, args, endpoint, output, errors, cancel)
         );
@@ -125,7 +125,7 @@ internal sealed class NodeRuntime(
     }
 
     /// <summary>Starts the directories, the gateway and the socket.</summary>
-    /// <param name="group">Null: the metadata are in an Akka.Persistence journal.</param>
+    /// <param name="group">Null if the metadata is in an Akka.Persistence journal.</param>
     public void StartActors(EosGroup? group, TicketKeys tickets)
     {
         _group = group;
@@ -148,7 +148,7 @@ internal sealed class NodeRuntime(
         return _disks.StartAsync(cancel);
     }
 
-    /// <summary>Returns when the namespace answers, the disks are known, and open files are recovered.</summary>
+    /// <summary>Waits until the namespace responds, the disks are registered and open files are recovered.</summary>
     public async Task WaitUntilServingAsync(CancellationToken cancel)
     {
         if (Handles.Gateway is not null)
@@ -162,7 +162,7 @@ internal sealed class NodeRuntime(
             await Endpoints.WaitForRecoveryAsync(cancel);
     }
 
-    /// <summary>What `/health` says of the gateway and the disks.</summary>
+    /// <summary>Returns the <c>/health</c> entries for the gateway and the disks.</summary>
     public List<KeyValuePair<string, string>> DescribeHealth()
     {
         var filesystems = Filesystems
@@ -210,7 +210,7 @@ internal sealed class NodeRuntime(
                 : http.Tls,
         };
 
-    /// <summary>All names by which clients may reach this node.</summary>
+    /// <summary>Returns all names by which clients may reach this node.</summary>
     private string[] NamesOf(HttpSettings http) =>
         [
             settings.Host,

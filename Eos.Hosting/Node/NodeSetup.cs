@@ -8,8 +8,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// What happens before a node starts: it joins by its token, and its folder remembers host, disks and instance, so that
-/// later starts need `--data` alone.
+/// Prepares a node for startup. Joins the instance if a token is given, and records the host, disks and instance in the
+/// data folder, so that later starts need only <c>--data</c>.
 /// </summary>
 internal sealed class NodeSetup(HostOptions options, DataFolder folder)
 {
@@ -21,12 +21,10 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     private const string FilesystemsKey = "eos.fst.filesystems",
         InstanceKey = "eos.instance";
 
-    /// <summary>Other nodes know a node by these.</summary>
+    /// <summary>The keys of the settings that identify a node to other nodes.</summary>
     private static readonly string[] Identity = [NodeConfig.HostKey, PortKey, ClusterKey, InstanceKey];
 
-    /// <summary>
-    /// What an instance that others can reach has by itself: two replicas as soon as it has two nodes.
-    /// </summary>
+    /// <summary>The defaults for an instance that other nodes can join: two replicas once it has two nodes.</summary>
     private static readonly Dictionary<string, string> Redundant = new()
     {
         ["eos.gateway.replicas"] = "2",
@@ -35,11 +33,13 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
 
     private readonly Config _given = NodeConfig.Given(options);
 
-    /// <summary>Whether a node has ever run on a folder.</summary>
+    /// <summary>Checks whether a node has ever run in the data folder.</summary>
     public static bool HasRun(string data) =>
         Directory.Exists(Path.Combine(data, "qdb")) || File.Exists(DataFolder.JournalOf(data));
 
-    /// <summary>The paths on the command line and in the settings that the node does not know yet.</summary>
+    /// <summary>
+    /// Returns the disk paths, from the command line, settings or record, that are not registered yet.
+    /// </summary>
     public static ImmutableArray<string> NewDisks(HostOptions options, NodeRecord record) =>
         [
             .. options
@@ -52,7 +52,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
                 .Except(record.Disks.Select(disk => disk.Path)),
         ];
 
-    /// <exception cref="ConfigurationException">The settings give the node another identity than it has.</exception>
+    /// <exception cref="ConfigurationException">The settings conflict with the node's recorded identity.</exception>
     public static void CheckIdentity(Config given, NodeRecord record, string data)
     {
         foreach (var key in Identity.Where(given.HasPath))
@@ -66,7 +66,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
                 );
     }
 
-    /// <returns>The options with the name and the roles that the folder remembers.</returns>
+    /// <returns>The options, with the node name and roles that are recorded in the data folder.</returns>
     public async Task<HostOptions> RunAsync(CancellationToken cancel)
     {
         var isNew = !HasRun(folder.Path);
@@ -114,7 +114,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         };
     }
 
-    /// <summary>The first node does. The others get a copy when they join.</summary>
+    /// <summary>Creates the certificate authority on the first node. Other nodes get a copy when they join.</summary>
     private void CreateAuthority(NodeRecord record)
     {
         var settings = new Settings(NodeConfig.Remembered(options), "eos");
@@ -133,7 +133,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
 
     private string FstFolder => Path.Combine(folder.Path, "fst");
 
-    /// <summary>A node of an earlier start must go on under the name that its member has.</summary>
+    /// <summary>Rejects a change of host, because the node's Raft member is named after its address.</summary>
     private void CheckFormerHost(string host)
     {
         if (FolderFiles.LastPlace(folder.Path) is { } place && NodeNames.HostOf(place) != host)
@@ -145,8 +145,8 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     }
 
     /// <summary>
-    /// A new node with disks has no filesystem in its data folder. One without, whose name says nothing of its number,
-    /// has a disk there.
+    /// Records the new disks. A new node with disks gets no filesystem in its data folder. A new node without disks
+    /// gets a disk there if its filesystem id cannot be derived from its name.
     /// </summary>
     private NodeRecord WithDisks(NodeRecord record, ImmutableArray<string> disks, bool isNew)
     {
@@ -162,7 +162,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         };
     }
 
-    /// <summary>A new instance gets an id of its own, unless other nodes found it too.</summary>
+    /// <summary>Returns a new instance's identity settings. A sole founder also generates the cluster id.</summary>
     private Dictionary<string, string> Founding(NodeRecord record)
     {
         var settings = Identity.Where(_given.HasPath).ToDictionary(key => key, key => _given.GetString(key));
@@ -181,7 +181,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         Func<NodeRecord, NodeRecord>? more = null
     ) => NodeRecord.Change(folder.Path, record =>
         {
-            // a node that has a host listens for other machines
+            // A node with a host setting accepts connections from other machines.
             var isNamed = options.Host is not null || !HostSettings.IsLoopback(host);
             var all = record.Settings.SetItems(settings);
             var next = record with
@@ -198,7 +198,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         : Uri.CheckHostName(host) == UriHostNameType.Dns ? host.Split('.')[0]
         : host;
 
-    /// <summary>Can be repeated after a failure at any point: the token knows the attempt.</summary>
+    /// <summary>Joins the instance. Safe to retry after any failure: the token is bound to the attempt id.</summary>
     private async Task JoinAsync(JoinToken token, CancellationToken cancel)
     {
         var known = NodeConfig.Remembered(options);

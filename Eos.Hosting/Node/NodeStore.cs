@@ -14,8 +14,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>
-/// The metadata store of a node that starts. A node that has been used is refused, with ENODEV, if the store is empty
-/// or that of another instance. That needs nothing that format 5 stores.
+/// Checks the metadata store at node startup. A previously used node fails with ENODEV if the store is empty or belongs
+/// to another instance. The check does not depend on data that format 5 adds.
 /// </summary>
 internal sealed class NodeStore
 {
@@ -27,7 +27,7 @@ internal sealed class NodeStore
     private readonly StoreRows _rows;
     private readonly List<string> _ownDisks;
 
-    /// <summary>With those that are named for the first time, as after the loss of the data folder.</summary>
+    /// <summary>The node's labelled disks, including newly named ones, as after the loss of the data folder.</summary>
     private readonly List<string> _allDisks;
 
     public NodeStore(ActorSystem system, DataFolder folder)
@@ -44,7 +44,7 @@ internal sealed class NodeStore
 
     private bool HasBeenUsed => _allDisks.Count > 0 || new FormatFile(_folder.Path).Read() > 0;
 
-    /// <summary>Comes before the member starts. A sole founder without files would found a second group.</summary>
+    /// <summary>Stops a sole founder without files from founding a second group. Call before Raft starts.</summary>
     public void CheckMember()
     {
         var self = Cluster.Get(_system).SelfAddress;
@@ -58,7 +58,7 @@ internal sealed class NodeStore
             );
     }
 
-    /// <summary>Comes before the node writes anything to the group. It waits until the group answers.</summary>
+    /// <summary>Waits until the store responds, and validates it. Call before the node writes to the store.</summary>
     public async Task CheckGroupAsync(CancellationToken cancel)
     {
         if (!HasBeenUsed)
@@ -71,7 +71,7 @@ internal sealed class NodeStore
             );
     }
 
-    /// <summary>The store for the node's filesystems, once the node has joined the roster.</summary>
+    /// <summary>Opens the store for the node's filesystems. Call after the node has joined the roster.</summary>
     public async Task<MetadataStore> OpenAsync(NodeRoster roster, EosClient root, CancellationToken cancel) =>
         new(
             _rows,

@@ -5,7 +5,7 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace Eos.Host;
 
-/// <summary>What the ports have to say goes to the log of the node, beside what actors say.</summary>
+/// <summary>Forwards the warnings and errors of the node's protocol servers to the actor system's log.</summary>
 internal sealed class PortLog(ActorSystem system) : ILoggerProvider, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;

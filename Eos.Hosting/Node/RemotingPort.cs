@@ -7,22 +7,22 @@ using Eos.Kernel;
 namespace Eos.Host;
 
 /// <summary>
-/// The port by which others know a node. It is part of the name of the node's member in the group, so a node that may
-/// choose chooses once, and asks for the same one ever after.
+/// Manages a node's Akka.NET remoting port. The port is part of the node's Raft member name, so an automatically chosen
+/// port is stored and reused at every later start.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RemotingPort
 {
     private const string Key = "akka.remote.dot-netty.tcp.port";
 
-    /// <summary>Ports to choose from: below those that systems give to connections that go out.</summary>
+    /// <summary>The range of ports to choose from. It lies below the ephemeral port range.</summary>
     private const int First = 20_000,
         Count = 10_000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The configured port, or the kept one, once it is free; or a new one.</summary>
-    /// <exception cref="EosException">EBUSY: another process has it.</exception>
+    /// <summary>Waits until the configured, stored or newly chosen port is free, and returns it.</summary>
+    /// <exception cref="EosException">EBUSY: another process still uses the port after the timeout.</exception>
     public static async Task<int> TakeAsync(Config config, DataFolder folder, TimeSpan patience)
     {
         var configured = config.GetInt(Key);

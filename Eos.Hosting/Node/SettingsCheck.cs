@@ -23,12 +23,10 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>
-/// Finds the mistakes in a node's settings before it starts, also in sections that its roles do not read.
-/// </summary>
+/// <summary>Validates a node's settings before startup, including sections that its roles do not use.</summary>
 internal static class SettingsCheck
 {
-    /// <summary>A sentence for each mistake.</summary>
+    /// <summary>Returns one message for each error in the settings.</summary>
     public static IReadOnlyList<string> Mistakes(HostOptions options)
     {
         try
@@ -52,8 +50,8 @@ internal static class SettingsCheck
         }
     }
 
-    /// <summary>Reads every section as the node does.</summary>
-    /// <param name="reads">Gets the name of each key that is read.</param>
+    /// <summary>Parses every section as the node does, and returns the errors.</summary>
+    /// <param name="reads">Receives the name of each key that is read.</param>
     public static IEnumerable<string> OfValues(Config given, ICollection<string>? reads)
     {
         var config = given.SafeWithFallback(EosNode.GroupConfiguration);

@@ -30,7 +30,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     private readonly TimeSpan _shutdownTimeout;
     private readonly Thread _thread;
 
-    /// <summary>When the thread wakes by itself. Zero while it is awake.</summary>
+    /// <summary>The time at which the scheduler thread is due to wake up, or zero while it is awake.</summary>
     private TimeSpan _sleepsUntil;
     private bool _isStopped;
 
@@ -76,7 +76,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         }
     }
 
-    /// <summary>Fires every pending timer once, as Akka.NET requires, so that nothing waits for one forever.</summary>
+    /// <summary>Stops the scheduler. Akka.NET requires each pending timer to fire once, so no caller hangs.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -209,7 +209,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         }
     }
 
-    /// <summary>Returns false if the action failed, which ends a periodic timer.</summary>
+    /// <summary>Runs a timer's action. Returns false if the action failed, which stops a periodic timer.</summary>
     private bool TryFire(TimerHeap.Entry entry)
     {
         try
@@ -219,7 +219,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         }
         catch (SchedulerException)
         {
-            // The action has tried to start another timer during the shutdown.
+            // The action tried to start another timer during shutdown.
             return false;
         }
         catch (Exception e)

@@ -7,7 +7,7 @@ namespace Eos.Host;
 /// The pending timers of a <see cref="TicklessScheduler"/>, in the order in which they fire. Due times are rounded up
 /// to a grid, so that timers share wake-ups. This class is not thread-safe.
 /// </summary>
-/// <param name="resolution">The grid of short timers.</param>
+/// <param name="resolution">The grid spacing for short timers.</param>
 internal sealed class TimerHeap(TimeSpan resolution)
 {
     internal const int MinCountToPurge = 1024;
@@ -17,7 +17,7 @@ internal sealed class TimerHeap(TimeSpan resolution)
 
     private const int CoarseSteps = 5;
 
-    /// <summary>A timer of at least this many coarse steps uses the coarse grid, which adds 10% or less.</summary>
+    /// <summary>The min delay, in coarse steps, that uses the coarse grid. Rounding then adds at most 10%.</summary>
     private const int MinStepsOfLongTimer = 10;
 
     private readonly PriorityQueue<Entry, (TimeSpan FiresAt, long Sequence)> _entries = new();
@@ -25,7 +25,7 @@ internal sealed class TimerHeap(TimeSpan resolution)
     private long _sequence;
     private int _countToPurge = MinCountToPurge;
 
-    /// <summary>Includes canceled timers that have not been removed yet.</summary>
+    /// <summary>The number of timers, including canceled ones that have not been removed yet.</summary>
     public int Count => _entries.Count;
 
     public bool IsThrottled { get; private set; }
@@ -62,7 +62,7 @@ internal sealed class TimerHeap(TimeSpan resolution)
         var missed = (now - entry.Due).Ticks / interval.Ticks;
         entry.Due = PollGrid.Align(entry.Due + TimeSpan.FromTicks((missed + 1) * interval.Ticks), interval, now);
 
-        // A multiple of the coarse step keeps its exact period on that grid. Only its phase moves.
+        // An interval that is a multiple of the coarse step stays exact on the coarse grid. Only its phase shifts.
         var isCoarse = IsLong(interval) || interval.Ticks % _coarse.Ticks == 0;
         Enqueue(entry, isCoarse ? _coarse : resolution);
     }
@@ -92,7 +92,7 @@ internal sealed class TimerHeap(TimeSpan resolution)
         return firesAt;
     }
 
-    /// <summary>Runs whenever the heap has doubled, because most timeouts are canceled long before they fire.</summary>
+    /// <summary>Purges canceled timers whenever the heap has doubled. Most timeouts are canceled early.</summary>
     private void RemoveCanceled()
     {
         var pending = _entries.UnorderedItems.Where(item => !item.Element.IsCanceled).ToList();
@@ -101,7 +101,7 @@ internal sealed class TimerHeap(TimeSpan resolution)
         _countToPurge = Math.Max(MinCountToPurge, 2 * pending.Count);
     }
 
-    /// <param name="interval">Zero for a timer that fires once.</param>
+    /// <param name="interval">The period of the timer, or zero if it fires only once.</param>
     internal sealed class Entry(Action action, TimeSpan interval, ICancelable? cancelable)
     {
         public Action Action => action;

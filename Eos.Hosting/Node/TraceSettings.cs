@@ -4,9 +4,9 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>`eos.traces`.</summary>
-/// <param name="Endpoint">Null: nothing is traced.</param>
-/// <param name="Ratio">Of the requests that do not say themselves whether they are traced.</param>
+/// <summary>The tracing settings, from <c>eos.traces</c>.</summary>
+/// <param name="Endpoint">The URL to send traces to, or null to disable tracing.</param>
+/// <param name="Ratio">The fraction sampled among requests that carry no sampling decision.</param>
 internal sealed record TraceSettings(Uri? Endpoint, double Ratio)
 {
     public static TraceSettings From(Settings s)

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>Runs the actors of a dispatcher by <see cref="WorkQueue.Shared"/>: a value for its `executor`.</summary>
+/// <summary>An Akka.NET dispatcher <c>executor</c> that runs actors on <see cref="WorkQueue.Shared"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkQueueExecutor(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)

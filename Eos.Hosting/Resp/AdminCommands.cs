@@ -3,8 +3,8 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// Commands about the group and this node's part of it; what they do is the group's (
-/// <see cref="IGroup.AdministerAsync"/>).
+/// The commands that administer the Raft group and this node's member. They are executed by
+/// <see cref="IGroup.AdministerAsync"/>.
 /// </summary>
 internal static class AdminCommands
 {

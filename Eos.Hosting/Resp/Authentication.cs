@@ -7,7 +7,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>The password of the endpoint, and who needs none.</summary>
+/// <summary>Holds the password of the Redis endpoint, and determines which clients must authenticate.</summary>
 internal sealed class Password
 {
     private const int Least = 32;
@@ -15,7 +15,7 @@ internal sealed class Password
     private readonly bool _askLocalhost;
     private readonly bool _open;
 
-    /// <exception cref="ConfigurationException">The password is too short, or others can read its file.</exception>
+    /// <exception cref="ConfigurationException">The password is too short, or its file is unusable.</exception>
     public Password(RespSettings settings)
     {
         _askLocalhost = settings.RequirePasswordForLocalhost;
@@ -33,13 +33,12 @@ internal sealed class Password
     public bool IsSet => _secret is not null;
 
     /// <summary>
-    /// Whether a client from there may come at all: without a password only those on this machine, unless the endpoint
-    /// is
-    /// said to be open.
+    /// Checks whether a client at this address may connect. If no password is set, only local clients may, unless
+    /// <c>eos.resp.open</c> is on.
     /// </summary>
     public bool Serves(EndPoint? remote) => IsSet || _open || IsLocal(remote);
 
-    /// <summary>Whether a client from there is believed without a word.</summary>
+    /// <summary>Checks whether a client at this address is exempt from authentication.</summary>
     public bool Admits(EndPoint? remote) => !IsSet || (!_askLocalhost && IsLocal(remote));
 
     public bool Is(ReadOnlySpan<byte> given) => CryptographicOperations.FixedTimeEquals(given, _secret);
@@ -68,10 +67,10 @@ internal sealed class Password
     }
 }
 
-/// <summary>What a client must sign to prove that it knows the password.</summary>
+/// <summary>The bytes that a client must sign to prove that it has the password.</summary>
 internal sealed record Challenge(byte[] Text, Instant Issued);
 
-/// <summary>AUTH, and the challenge that spares sending the password.</summary>
+/// <summary>Implements AUTH, and HMAC challenge authentication, which avoids sending the password.</summary>
 internal static class Authentication
 {
     private const int NonceLength = 64;
@@ -105,7 +104,7 @@ internal static class Authentication
         ),
     ];
 
-    /// <summary>Checks a password, and a user's name if there is one; null when it is right.</summary>
+    /// <summary>Authenticates the session. Returns the error message, or null if the credentials are valid.</summary>
     public static string? Refuse(Session session, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
         if (!session.Server.Password.IsSet)

@@ -5,7 +5,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>CLIENT and what of it QuarkDB spells otherwise.</summary>
+/// <summary>Implements CLIENT, MONITOR and QuarkDB's CLIENT-ID.</summary>
 internal static class ClientCommands
 {
     public const string BadName = "ERR Client names cannot contain spaces, newlines or special characters.";
@@ -57,7 +57,7 @@ internal static class ClientCommands
         return Session.Ok();
     }
 
-    /// <summary>By address, in the old form; by id or address in the new, where the answer is how many.</summary>
+    /// <summary>Handles CLIENT KILL. The old form takes an address; the ID and ADDR forms return a count.</summary>
     private static LocalTurn Kill(Session session, Request r)
     {
         if (r.Count == 3)
@@ -113,10 +113,10 @@ internal static class ClientCommands
     }
 }
 
-/// <summary>Connections that watch all commands of all others.</summary>
+/// <summary>The connections in MONITOR mode, which receive a copy of every client's commands.</summary>
 internal sealed class Monitors
 {
-    /// <summary>Read for each command. A concurrent dictionary takes all its locks to say that it is empty.</summary>
+    /// <summary>Read on every command. A concurrent dictionary would take all its locks to test for empty.</summary>
     private ImmutableHashSet<Connection> _watching = [];
 
     public int Count => _watching.Count;

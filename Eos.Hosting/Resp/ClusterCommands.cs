@@ -4,7 +4,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>CLUSTER, READONLY and READWRITE in the shapes of Redis 7: cluster clients find the leader so.</summary>
+/// <summary>Implements CLUSTER, READONLY and READWRITE as in Redis 7, so that clients can find the leader.</summary>
 internal static class ClusterCommands
 {
     private const string Down = "CLUSTERDOWN The cluster is down";
@@ -53,7 +53,7 @@ internal static class ClusterCommands
             w.Error(Down);
     }
 
-    /// <summary>All slots as one range: the leader, then those who can answer reads behind it.</summary>
+    /// <summary>Writes CLUSTER SLOTS: one range of all slots, with the leader and then the online replicas.</summary>
     private static void Slots(RespWriter w, ClusterView view)
     {
         if (view.Leader is null)
@@ -113,7 +113,7 @@ internal static class ClusterCommands
         w.Bulk(value);
     }
 
-    /// <summary>A line a node: id, place, flags, master, pings that Redis counts, epoch, link, slots.</summary>
+    /// <summary>Writes one line per node: id, address, flags, master, pings, epoch, link state and slots.</summary>
     private static void Nodes(RespWriter w, ClusterView view)
     {
         var text = new StringBuilder();

@@ -8,10 +8,10 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host.Resp;
 
-/// <summary>A member of the group, as Redis' cluster commands show it.</summary>
-/// <param name="Host">Of its Redis port; empty: not known.</param>
-/// <param name="BusPort">Where the members speak to each other.</param>
-/// <param name="Offset">How much of the log it has.</param>
+/// <summary>A member of the Raft group, as the Redis cluster commands show it.</summary>
+/// <param name="Host">The host of the member's Redis endpoint, or empty if unknown.</param>
+/// <param name="BusPort">The port for traffic between members.</param>
+/// <param name="Offset">The log index that the member has reached.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterNode(
     string Id,
@@ -24,8 +24,8 @@ public sealed record ClusterNode(
     ulong Offset
 );
 
-/// <summary>The group as a Redis cluster: one shard, whose master is the leader.</summary>
-/// <param name="Nodes">The leader first.</param>
+/// <summary>The Raft group presented as a Redis cluster with one shard, whose master is the leader.</summary>
+/// <param name="Nodes">The members, with the leader first.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterView(ulong Term, ImmutableArray<ClusterNode> Nodes)
 {
@@ -33,7 +33,7 @@ public sealed record ClusterView(ulong Term, ImmutableArray<ClusterNode> Nodes)
 
     public ClusterNode? Self => Nodes.FirstOrDefault(n => n.IsSelf);
 
-    /// <summary>Null: none is known, or not where it is reached.</summary>
+    /// <summary>The leader, or null if the leader or its Redis endpoint is unknown.</summary>
     public ClusterNode? Leader => Nodes.FirstOrDefault(n => n is { Leads: true, Host.Length: > 0 });
 
     public static ClusterView FromStatus(MemberStatus status) =>
@@ -64,7 +64,7 @@ public sealed record ClusterView(ulong Term, ImmutableArray<ClusterNode> Nodes)
         );
     }
 
-    /// <summary>40 hexadecimal digits, the same for ever.</summary>
+    /// <summary>Derives a stable Redis node id of 40 hexadecimal digits from a member id.</summary>
     private static string IdOf(MemberId member)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(member.Value));

@@ -3,7 +3,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>How many commands came in: since the start, and in each of the last ten-second intervals.</summary>
+/// <summary>Counts received commands, in total and for each recent ten-second interval.</summary>
 internal sealed class CommandStatistics(IClock clock)
 {
     private const int IntervalSeconds = 10;
@@ -31,7 +31,7 @@ internal sealed class CommandStatistics(IClock clock)
             Interlocked.Increment(ref _totals.ReadingTransactions);
     }
 
-    /// <summary>Called more often than an interval is long: ends the interval when its time has come.</summary>
+    /// <summary>Closes the current interval if it has elapsed. Must be called more than once per interval.</summary>
     public void Turn()
     {
         var second = clock.Now.Seconds / IntervalSeconds * IntervalSeconds;

@@ -7,9 +7,9 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// One client. Its requests are read as they come and become turns; a pump starts turns when those before them allow it
-/// and writes the answers in order. At most one thread runs the pump at a time: whoever signals first. When too much is
-/// under way, no more is read; when the client does not read, it is let go.
+/// One Redis client connection. Requests are read as they arrive and grouped into units of work (<see cref="Turn"/>). A
+/// pump starts each unit when earlier ones allow it, and writes the replies in order. Only the thread that signals
+/// first runs the pump. Reading pauses while the backlog is full, and a client that stops reading is disconnected.
 /// </summary>
 internal sealed class Connection
 {
@@ -26,7 +26,7 @@ internal sealed class Connection
     private readonly ConcurrentQueue<Turn> _incoming = new();
     private readonly SemaphoreSlim _room = new(0);
 
-    // of the pump
+    // Only the pump accesses these fields.
     private readonly Queue<Turn> _order = new();
     private readonly Queue<Turn> _unstarted = new();
     private readonly Queue<Turn> _started = new();
@@ -59,32 +59,30 @@ internal sealed class Connection
 
     public Session Session { get; }
 
-    /// <summary>Ends when the connection does.</summary>
+    /// <summary>A token that is canceled when the connection closes.</summary>
     public CancellationToken Closed => _closed.Token;
 
-    /// <summary>When something was last read or written.</summary>
+    /// <summary>The time of the last read or write, as <c>Environment.TickCount64</c>.</summary>
     public long LastActive { get; private set; } = Environment.TickCount64;
 
     public int Backlog => Volatile.Read(ref _commands);
 
     public long BacklogBytes => Held.Bytes + Reserved.Bytes + Kept.Bytes;
 
-    /// <summary>Requests that wait for their answers, and answers that wait to be written.</summary>
+    /// <summary>The memory used by pending requests and by replies that are not written yet.</summary>
     public Share Held { get; }
 
-    /// <summary>Set aside for large answers, until they are written.</summary>
+    /// <summary>The memory reserved for large replies until they are written.</summary>
     public Share Reserved { get; }
 
-    /// <summary>
-    /// What the connection has said so far and may still use: an open transaction, names of channels.
-    /// </summary>
+    /// <summary>The memory used by session state: the open transaction and subscribed channel names.</summary>
     public Share Kept { get; }
 
     public long MaxReply => _server.Settings.ReplyMost;
 
     /// <summary>
-    /// What the answers to the next question may take. There is always room for one value, if nothing else of this
-    /// connection waits to be written.
+    /// The memory that the replies to the next query may use, in bytes. One value always fits if the connection has no
+    /// unwritten replies.
     /// </summary>
     public long Room
     {
@@ -105,7 +103,7 @@ internal sealed class Connection
             || _server.IsOver
         );
 
-    /// <summary>Serves the client to its end.</summary>
+    /// <summary>Serves the client until the connection closes.</summary>
     public async Task RunAsync()
     {
         try
@@ -129,7 +127,7 @@ internal sealed class Connection
         await _pipe.Output.CompleteAsync().ConfigureAwait(false);
     }
 
-    /// <summary>A turn is the connection's next; counted until its answer has been written.</summary>
+    /// <summary>Enqueues a turn. It counts toward the backlog until its reply has been written.</summary>
     public void Take(Turn turn)
     {
         Interlocked.Add(ref _commands, turn.Commands);
@@ -137,7 +135,7 @@ internal sealed class Connection
         _incoming.Enqueue(turn);
     }
 
-    /// <summary>Answers that wait to be written take so much more.</summary>
+    /// <summary>Adjusts the memory accounted to unwritten replies.</summary>
     public void HoldReplies(long bytes)
     {
         if (bytes == 0)
@@ -146,14 +144,14 @@ internal sealed class Connection
         Held.Add(bytes);
     }
 
-    /// <summary>Memory has been given back that this connection may wait for.</summary>
+    /// <summary>Resumes the connection after reserved memory, which it may be waiting for, was released.</summary>
     public void Retry()
     {
         Volatile.Write(ref _awaitsReserve, 0);
         Continue();
     }
 
-    /// <summary>Something that nobody asked for; a client that does not keep up with such is let go.</summary>
+    /// <summary>Queues a push message, or disconnects the client if its push queue is full.</summary>
     public void Push(Push push)
     {
         if (_pushes.Add(push))
@@ -162,21 +160,21 @@ internal sealed class Connection
             Abort();
     }
 
-    /// <summary>A turn is done: goes on, on another thread.</summary>
+    /// <summary>Schedules the pump on another thread, for example after a turn has completed.</summary>
     public void Continue()
     {
         if (Interlocked.Increment(ref _signals) == 1)
             _server.Pumps.Add(this);
     }
 
-    /// <summary>Says an error after what is written already, and closes.</summary>
+    /// <summary>Sends an error after the replies already written, and closes the connection.</summary>
     public void Dismiss(string error)
     {
         _farewell = error;
         Continue();
     }
 
-    /// <summary>Closes at once; what is under way is not answered.</summary>
+    /// <summary>Closes the connection immediately, without replying to pending requests.</summary>
     public void Abort()
     {
         _abort();
@@ -184,7 +182,7 @@ internal sealed class Connection
         _finished.TrySetResult();
     }
 
-    /// <summary>Runs the pump: by whoever was told to by <see cref="Continue"/>.</summary>
+    /// <summary>Runs the pump. Called by the pump queue after <see cref="Continue"/>.</summary>
     public void Pump() => _ = PumpAsync();
 
     private async Task ReadAsync()
@@ -273,7 +271,7 @@ internal sealed class Connection
         }
     }
 
-    /// <summary>The signals stay up, so that the pump does not run again.</summary>
+    /// <summary>Ends the connection. The signal count stays above zero, so the pump does not run again.</summary>
     private void Finish()
     {
         _closed.Cancel();
@@ -308,7 +306,7 @@ internal sealed class Connection
             )
         ) && HasRoom(next);
 
-    /// <summary>Whether the answers have a place; one that must be set aside is, then.</summary>
+    /// <summary>Checks whether memory is available for the turn's replies, and reserves it if required.</summary>
     private bool HasRoom(Turn next)
     {
         if (next.Needs == 0)
@@ -323,7 +321,7 @@ internal sealed class Connection
         return Reserved.TryTake(next.Needs, max);
     }
 
-    /// <summary>Writes what is due, up to what is worth a flush; false: nothing was.</summary>
+    /// <summary>Writes ready replies, up to the flush threshold. Returns false if there is nothing to flush.</summary>
     private bool WriteTurns()
     {
         while (_order.TryPeek(out var turn) && turn.IsDone && _pipe.Output.UnflushedBytes < FlushAt)
@@ -355,7 +353,7 @@ internal sealed class Connection
         return _pipe.Output.UnflushedBytes > 0;
     }
 
-    /// <summary>What was said to this subscriber so far.</summary>
+    /// <summary>Writes all queued push messages.</summary>
     public void WritePushes()
     {
         while (_pushes.TryTake(out var push))
@@ -377,7 +375,7 @@ internal sealed class Connection
         if (Interlocked.Exchange(ref _awaitsRoom, 0) == 1)
             _room.Release();
         if (!result.IsCompleted && !_saidFarewell)
-            return true; // a farewell that came during the flush is not said yet
+            return true; // A closing error that was set during the flush is not written yet.
         Finish();
         return false;
     }

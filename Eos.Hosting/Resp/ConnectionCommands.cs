@@ -4,7 +4,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Commands about the connection itself.</summary>
+/// <summary>Implements the connection commands, such as PING, HELLO and QUIT.</summary>
 internal static class ConnectionCommands
 {
     public static readonly EndpointCommand[] All =

@@ -4,8 +4,8 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// DBSIZE: counts the keys page by page, so that others are served between two pages. Keys that come or go meanwhile
-/// are counted or not.
+/// Executes DBSIZE. Counts the keys page by page, so that other clients are served between pages. Keys that are added
+/// or removed meanwhile may or may not be counted.
 /// </summary>
 internal sealed class CountTurn(IGroup group, Connection connection, bool stale) : Turn, IGroupQuestion
 {
@@ -27,7 +27,7 @@ internal sealed class CountTurn(IGroup group, Connection connection, bool stale)
 
     public void Take(long bytes)
     {
-        // a page is let go as soon as it is counted
+        // No accounting is needed, because each page is released as soon as it is counted.
     }
 
     public void Done(ImmutableArray<Reply> replies)

@@ -4,9 +4,9 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// Consecutive data commands of one kind: one entry of the log, or one question. A question is answered as far as there
-/// is room, and the rest is asked when that has been written. A reply that does not fit into a question of its own is
-/// asked for again, alone, with the most that a reply may have set aside for it.
+/// Executes consecutive writes as one log entry, or consecutive reads as one query. A query returns as many replies as
+/// fit in memory, and the remaining reads are resubmitted once those replies are written. A reply that is too large for
+/// a query of its own is requested again alone, with the max reply size reserved.
 /// </summary>
 internal sealed class DataTurn(IGroup group, Connection connection, Access access, bool stale, DataTurn.Form form)
     : Turn,
@@ -24,23 +24,23 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
     private string? _leader;
     private volatile Stage _stage;
 
-    /// <summary>How the answers are given.</summary>
+    /// <summary>The way in which the replies are written.</summary>
     public enum Form
     {
-        /// <summary>Each for itself.</summary>
+        /// <summary>One reply per command.</summary>
         Each,
 
-        /// <summary>All in one array: EXEC.</summary>
+        /// <summary>All replies in one array, as for EXEC.</summary>
         Together,
     }
 
     private enum Stage
     {
-        /// <summary>To be asked, or asked again.</summary>
+        /// <summary>The commands are waiting to be submitted or resubmitted.</summary>
         Waiting,
         Asked,
 
-        /// <summary>The next answers are there, not all.</summary>
+        /// <summary>Some of the remaining replies are ready, but not all.</summary>
         Part,
         Complete,
     }
@@ -57,7 +57,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
 
     public int Count => _gathered.Count;
 
-    /// <param name="yields">What its reply may take in memory, if that must be known before it is asked.</param>
+    /// <param name="yields">The max size of the reply in bytes, if it must be reserved in advance.</param>
     public void Add(Request request, long bytes, long yields)
     {
         _gathered.Add(request);
@@ -67,7 +67,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
     }
 
     /// <summary>
-    /// A question is not answered before the one that was started before it, so that a client never reads back in time.
+    /// Delays this query's replies until the previous query completes, so that a client's reads are monotonic.
     /// </summary>
     public override void Follow(Turn? before) => _before = before as DataTurn;
 
@@ -159,7 +159,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
         if (_stage == Stage.Complete)
         {
             _requests = default;
-            _replies = default; // the connection remembers the turn that was started last
+            _replies = default; // Free the memory, because the connection still references its last started turn.
             return false;
         }
         _from += _replies.Length;
@@ -189,7 +189,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
         connection.Continue();
     }
 
-    /// <summary>What this try took is not answered.</summary>
+    /// <summary>Releases the reply memory of the current attempt, whose replies are discarded.</summary>
     private void GiveBack()
     {
         if (Reserve == 0)
@@ -197,7 +197,7 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
         _taken = 0;
     }
 
-    /// <summary>Of what was set aside, so much is needed until the answers are written.</summary>
+    /// <summary>Adjusts the reservation to the bytes that are needed until the replies are written.</summary>
     private void Settle(long needed)
     {
         connection.Reserved.Add(needed - Reserve);

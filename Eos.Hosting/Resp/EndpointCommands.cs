@@ -2,19 +2,21 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>What a client must have done before a command.</summary>
+/// <summary>The precondition that a client must meet to run a command.</summary>
 internal enum CommandNeeds
 {
     Nothing,
     Authentication,
 }
 
-/// <summary>A command that the endpoint knows.</summary>
-/// <param name="Data">Set for commands of the machine, which run there.</param>
-/// <param name="WhileSubscribed">Allowed to a subscriber of version 2.</param>
-/// <param name="RunsInTransaction">Not queued between MULTI and EXEC but done.</param>
-/// <param name="IsAlone">A command of the machine that is not gathered with others outside of a transaction:
-/// <paramref name="Run"/> does it.</param>
+/// <summary>Describes a command that the Redis endpoint supports.</summary>
+/// <param name="Data">The state machine command, or null if the endpoint runs the command itself.</param>
+/// <param name="WhileSubscribed">Whether a subscribed RESP2 client may use the command.</param>
+/// <param name="RunsInTransaction">Whether the command runs at once after MULTI, without queuing.</param>
+/// <param name="IsAlone">
+/// Whether this state machine command is executed by <paramref name="Run"/>, instead of being batched, outside a
+/// transaction.
+/// </param>
 internal sealed record EndpointCommand(
     string Name,
     Arity Arity,
@@ -27,12 +29,10 @@ internal sealed record EndpointCommand(
     bool IsAlone = false
 )
 {
-    /// <summary>The number of words as Redis counts: negative when it is the least.</summary>
+    /// <summary>The argument count in Redis notation, where a negative value is a minimum.</summary>
     public int RedisArity => Arity.Min == Arity.Max ? Arity.Min : -Arity.Min;
 
-    /// <summary>
-    /// Which words are keys: the first, the last (from the end when negative), and the step between them; zeros: none.
-    /// </summary>
+    /// <summary>The first and last key position (negative from the end) and the step, or zeros if no keys.</summary>
     public (int First, int Last, int Step) Keys =>
         this switch
         {
@@ -48,7 +48,7 @@ internal sealed record EndpointCommand(
         };
 }
 
-/// <summary>Every command, by name.</summary>
+/// <summary>The table of all supported commands, indexed by name.</summary>
 internal static class EndpointCommands
 {
     private static readonly Dictionary<string, EndpointCommand> ByName = Table();

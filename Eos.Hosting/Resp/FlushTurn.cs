@@ -4,28 +4,28 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>The most that one entry of a FLUSHALL removes, in rows and in bytes of rows.</summary>
+/// <summary>The max number of rows, and of row bytes, that one log entry of a FLUSHALL removes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ClearBounds(ulong Rows, ulong Bytes);
 
 /// <summary>
-/// FLUSHALL outside of a transaction: one bounded entry after the other, each asked for when the one before is applied,
-/// so that entries of others come between them. It goes on when its client has left. Where the group refuses a part or
-/// loses track of it, the client is told and the rest stays; asking again is safe.
+/// Executes FLUSHALL outside a transaction as a series of bounded log entries. Each is submitted after the previous one
+/// is applied, so other writes can interleave. It continues if the client disconnects. If an entry is rejected or its
+/// outcome is unknown, the client gets an error and the remaining keys stay; a retry is safe.
 /// </summary>
 internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds max) : Turn, IGroupCall
 {
     private volatile string? _error;
     private volatile bool _done;
 
-    /// <summary>What the endpoint does for FLUSHALL in place of gathering it with other writes.</summary>
+    /// <summary>Creates the turn for a FLUSHALL, which is not batched with other writes.</summary>
     public static FlushTurn Begin(Session session, Request request)
     {
         session.Server.Statistics.Count(Access.Write);
         return new FlushTurn(session.Server.Group, session.Connection, session.Server.Settings.FlushMost);
     }
 
-    /// <summary>Writes that come after it on its connection must find all of it done.</summary>
+    /// <summary>Exclusive, so that later writes on the connection start only after the flush completes.</summary>
     public override TurnKind Kind => TurnKind.Alone;
 
     public override bool IsDone => _done;

@@ -5,76 +5,75 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>
-/// What the endpoint asks of the replicated group, through the member of this node. Nothing here waits.
-/// </summary>
+/// <summary>The Redis endpoint's non-blocking interface to the Raft group, through the local member.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroup
 {
-    /// <summary>How the group looked lately from here.</summary>
+    /// <summary>The most recent leadership state that this member has observed.</summary>
     GroupView View { get; }
 
-    /// <summary>Puts commands into the log as one entry.</summary>
+    /// <summary>Appends the commands to the log as one entry.</summary>
     void Write(ImmutableArray<Request> requests, IGroupCall call);
 
     /// <summary>
-    /// Removes keys from one on, up to these bounds, as one entry of the log; the reply is the key to go on with, or
-    /// nil when none is left.
+    /// Removes a bounded range of keys, starting at <c>from</c>, as one log entry. The reply is the key to continue
+    /// from, or nil if no keys remain.
     /// </summary>
     void Clear(ReadOnlyMemory<byte> from, ClearBounds most, IGroupCall call);
 
     /// <summary>
-    /// Asks commands that only look, all of one state that has every write acknowledged before. The first of them are
-    /// answered, as many as the caller has room for.
+    /// Runs read-only commands on one consistent state that includes all acknowledged writes. Returns the replies to as
+    /// many leading commands as fit in the caller's memory budget.
     /// </summary>
-    /// <param name="stale">What this member has is good enough, whoever leads.</param>
+    /// <param name="stale">Whether to read this member's possibly stale state, even if it is not the leader.</param>
     void Read(ImmutableArray<Request> requests, bool stale, IGroupQuestion call);
 
-    /// <summary>
-    /// A command about the group and its members (raft-*, quarkdb-*) that is in <see cref="AdminCommands"/>.
-    /// </summary>
-    /// <param name="connection">Ends when the connection that asks does.</param>
+    /// <summary>Runs one of the <c>raft-*</c> and <c>quarkdb-*</c> commands in <see cref="AdminCommands"/>.</summary>
+    /// <param name="connection">Canceled when the client's connection closes.</param>
     Task<Reply> AdministerAsync(Request request, CancellationToken connection);
 
-    /// <summary>The members and who leads, as this one knows them.</summary>
-    /// <param name="connection">Ends when the connection that asks does.</param>
+    /// <summary>Returns this member's view of the membership and the leader.</summary>
+    /// <param name="connection">Canceled when the client's connection closes.</param>
     Task<ClusterView> ClusterAsync(CancellationToken connection);
 }
 
 /// <summary>
-/// Who asked the group: gets exactly one of the answers, once, on any thread, and hands it on quickly.
+/// Receives the result of a request to the group. Exactly one method is called, once, on any thread. It must return
+/// quickly.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroupCall
 {
     void Done(ImmutableArray<Reply> replies);
 
-    /// <summary>Nothing happened: this member does not lead.</summary>
-    /// <param name="leader">Where the leader speaks the Redis protocol, if that is known.</param>
+    /// <summary>Reports that the request was not executed, because this member is not the leader.</summary>
+    /// <param name="leader">The leader's Redis endpoint, or null if unknown.</param>
     void Refused(string? leader);
 
-    /// <summary>It may have happened, or not.</summary>
+    /// <summary>Reports that the request may or may not have been executed.</summary>
     void Unknown();
 }
 
-/// <summary>Who asked commands that only look, and how much may be answered.</summary>
+/// <summary>Receives the result of read-only commands, and limits the size of their replies.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGroupQuestion : IGroupCall, IReplyRoom;
 
-/// <summary>Whether this member leads, and where the one that does speaks the Redis protocol, if known.</summary>
+/// <summary>Indicates whether this member is the leader, and gives the leader's Redis endpoint if known.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupView(bool Leads, string? Leader)
 {
-    /// <summary>The error for whoever needs the leader and is not there.</summary>
+    /// <summary>The error for a request that requires the leader but has reached another member.</summary>
     public string Redirection => Redirect(Leader);
 
-    /// <param name="slot">Of the key that was asked for (<see cref="KeySlots"/>). Without a key 0, which is what
-    /// QuarkDB says always: its clients read the place only.</param>
+    /// <param name="slot">
+    /// The hash slot of the requested key (<see cref="KeySlots"/>), or 0 if there is no key. QuarkDB always sends 0,
+    /// and its clients read only the address.
+    /// </param>
     public static string Redirect(string? leader, int slot = 0) =>
         leader is null ? RespErrors.Unavailable : string.Create(CultureInfo.InvariantCulture, $"MOVED {slot} {leader}");
 }
 
-/// <summary>Texts of errors that are said in more than one place; clients know them by heart.</summary>
+/// <summary>Error messages that are used in several places. Clients depend on their exact text.</summary>
 internal static class RespErrors
 {
     public const string Unavailable = "ERR unavailable";

@@ -2,14 +2,14 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Redis' hash slots, by which clients in cluster mode choose a node. Here the leader has them all.</summary>
+/// <summary>Computes Redis hash slots, which cluster clients use to pick a node. The leader owns all slots.</summary>
 internal static class KeySlots
 {
     public const int Count = 16_384;
 
     private const int Polynomial = 0x1021;
 
-    /// <summary>The slot of a key, or of the part of it between the first braces, if there is one.</summary>
+    /// <summary>Returns the slot of a key, or of its hash tag (the part in the first braces) if it has one.</summary>
     public static int ComputeSlot(ReadOnlySpan<byte> key)
     {
         var open = key.IndexOf((byte)'{');
@@ -18,14 +18,14 @@ internal static class KeySlots
         return Crc16(key) % Count;
     }
 
-    /// <summary>The slot of a command's first key; 0 for one without keys.</summary>
+    /// <summary>Returns the slot of a command's first key, or 0 if the command has no keys.</summary>
     public static int ComputeSlot(Request request)
     {
         var first = EndpointCommands.Find(request)?.Keys.First ?? 0;
         return first > 0 && first < request.Count ? ComputeSlot(request[first]) : 0;
     }
 
-    /// <summary>CRC-16/XMODEM, as Redis' cluster specification has it.</summary>
+    /// <summary>Computes CRC-16/XMODEM, as the Redis cluster specification requires.</summary>
     private static int Crc16(ReadOnlySpan<byte> bytes)
     {
         var sum = 0;

@@ -7,8 +7,8 @@ using static Eos.Kv.KvProtocol;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// One entry of the log, as raft-fetch and raft-journal-scan show it: its words; of several commands the word for that,
-/// and theirs.
+/// A log entry as <c>raft-fetch</c> and <c>raft-journal-scan</c> show it: the arguments of a single command, or a
+/// marker followed by several commands.
 /// </summary>
 internal sealed record LogRow(
     LogIndex Index,
@@ -21,7 +21,7 @@ internal sealed record LogRow(
 
     public Reply Scanned() => Reply.Array(Reply.Bulk($"INDEX: {Index}"), Reply.Bulk($"TERM: {Term}"), Shown());
 
-    /// <summary>Whether its words, with blanks between them, fit a pattern.</summary>
+    /// <summary>Checks whether the entry's arguments, joined by spaces, match a glob pattern.</summary>
     public bool Fits(ReadOnlySpan<byte> pattern)
     {
         var text = new MemoryStream();
@@ -39,12 +39,12 @@ internal sealed record LogRow(
 }
 
 /// <summary>
-/// Batches of the log as entries. What Eos itself stores is told by its kind only: it is out of reach of this protocol.
+/// Converts log batches for display. Internal entries show only their type, as Redis clients may not read them.
 /// </summary>
 internal static class LogReports
 {
-    /// <summary>The entries of a batch.</summary>
-    /// <param name="raw">The bytes that stand in the log for commands of users, instead of what they mean.</param>
+    /// <summary>Returns the entries of a batch.</summary>
+    /// <param name="raw">Whether to return user commands as stored bytes instead of decoding them.</param>
     public static IEnumerable<LogRow> Rows(LogBatch batch, bool raw)
     {
         if (batch.Kind == BatchKind.Marker)

@@ -1,7 +1,7 @@
 namespace Eos.Host.Resp;
 
-/// <summary>Memory of one kind that all connections hold together.</summary>
-/// <param name="freed">Told when some is given back.</param>
+/// <summary>Tracks the total memory that all connections use for one purpose.</summary>
+/// <param name="freed">Called when memory is released.</param>
 internal sealed class Pool(Action? freed = null)
 {
     private long _bytes;
@@ -15,7 +15,7 @@ internal sealed class Pool(Action? freed = null)
             freed?.Invoke();
     }
 
-    /// <summary>Takes so much, unless it is more than there may be; one alone always gets what it needs.</summary>
+    /// <summary>Adds the bytes unless the total would exceed the max. Always succeeds on an empty pool.</summary>
     public bool TryTake(long bytes, long max)
     {
         while (true)
@@ -30,8 +30,8 @@ internal sealed class Pool(Action? freed = null)
 }
 
 /// <summary>
-/// What one connection holds of a pool. It is given back at the connection's end, also what is taken afterwards by an
-/// answer that comes late.
+/// Tracks one connection's share of a memory pool. The share is released when the connection closes, as is any memory
+/// that a late reply adds afterwards.
 /// </summary>
 internal sealed class Share(Pool pool)
 {

@@ -4,7 +4,7 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Who listens to which channel on this node. Names are bytes, kept as text of one byte a character.</summary>
+/// <summary>Tracks this node's subscriptions. Channel names are binary, stored as Latin-1 strings.</summary>
 internal sealed class PubSub
 {
     private sealed record Lists(
@@ -23,7 +23,7 @@ internal sealed class PubSub
 
     public int Subscribers => Everyone().Count;
 
-    /// <summary>Everyone who listens to anything.</summary>
+    /// <summary>Returns all connections that have a subscription.</summary>
     public IReadOnlyCollection<Connection> Everyone() =>
         [.. _lists.Channels.Values.Concat(_lists.Patterns.Values).SelectMany(c => c).Distinct()];
 
@@ -53,7 +53,7 @@ internal sealed class PubSub
                 }
         );
 
-    /// <summary>The connection listens to nothing any more.</summary>
+    /// <summary>Removes all subscriptions of a connection.</summary>
     public void Forget(Connection connection)
     {
         foreach (var channel in connection.Session.Channels)
@@ -62,7 +62,7 @@ internal sealed class PubSub
             Unsubscribe(pattern, true, connection);
     }
 
-    /// <summary>Says it to all who listen; how often it was said.</summary>
+    /// <summary>Sends a message to all matching subscribers, and returns the number of deliveries.</summary>
     public int Publish(string channel, ReadOnlyMemory<byte> payload)
     {
         var lists = _lists;
@@ -89,7 +89,7 @@ internal sealed class PubSub
         return said;
     }
 
-    /// <summary>Says what an entry had to say.</summary>
+    /// <summary>Sends the messages that a log entry has published.</summary>
     public void Publish(ImmutableArray<Publication> publications)
     {
         if (_lists.Channels.IsEmpty && _lists.Patterns.IsEmpty)
@@ -120,7 +120,7 @@ internal sealed class PubSub
     }
 }
 
-/// <summary>SUBSCRIBE and its kin. Channels live on the leader; a subscriber elsewhere would hear nothing.</summary>
+/// <summary>Implements the pub/sub commands. Only the leader delivers messages, so other members redirect.</summary>
 internal static class PubSubCommands
 {
     public static readonly EndpointCommand[] All =

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// Connections that have something to write, run one after the other on one thread of the pool. A batch of the log
-/// answers many clients at once: waking one thread for all of them costs much less than waking one for each.
+/// Runs the pumps of connections that have pending output, one after another on a single pool thread. One log batch
+/// completes the requests of many clients, and waking one thread for all is much cheaper than one for each.
 /// </summary>
 internal sealed class PumpQueue : IThreadPoolWorkItem
 {

@@ -4,15 +4,15 @@ using System.Text;
 
 namespace Eos.Host.Resp;
 
-/// <summary>What a client gets without having asked just now: messages of channels, and lines of MONITOR.</summary>
+/// <summary>An unsolicited message to a client: a pub/sub message or a MONITOR line.</summary>
 internal abstract record Push
 {
     public abstract int Bytes { get; }
 
-    /// <param name="tagged">The client has asked for QuarkDB's push types.</param>
+    /// <param name="tagged">Whether the client has activated QuarkDB's push types.</param>
     public abstract void Write(RespWriter output, bool tagged);
 
-    /// <param name="Pattern">What the subscriber asked for; null when it was the channel itself.</param>
+    /// <param name="Pattern">The pattern that matched, or null for a subscription to the channel itself.</param>
     public sealed record Message(string? Pattern, string Channel, ReadOnlyMemory<byte> Payload) : Push
     {
         public override int Bytes => Payload.Length + Channel.Length + (Pattern?.Length ?? 0) + 64;
@@ -28,7 +28,7 @@ internal abstract record Push
         }
     }
 
-    /// <summary>A line that tells of another client's command.</summary>
+    /// <summary>A MONITOR line that shows a client's command.</summary>
     public sealed record Line(string Text) : Push
     {
         public override int Bytes => Text.Length + 64;
@@ -36,7 +36,7 @@ internal abstract record Push
         public override void Write(RespWriter output, bool tagged) => output.Simple(Text);
     }
 
-    /// <summary>Begins a push of so many items; with push types its first is the word pubsub.</summary>
+    /// <summary>Writes the header of a push. With push types, the extra first item is <c>pubsub</c>.</summary>
     public static void Head(RespWriter output, int items, bool tagged)
     {
         output.Push(tagged ? items + 1 : items, always: tagged);
@@ -45,7 +45,7 @@ internal abstract record Push
     }
 }
 
-/// <summary>Pushes that a client has not been sent yet: so many bytes and no more.</summary>
+/// <summary>A queue of the push messages not yet sent to a client, limited by total size.</summary>
 internal sealed class Pushes(long maxBytes)
 {
     private readonly ConcurrentQueue<Push> _queue = new();

@@ -8,13 +8,13 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host.Resp;
 
-/// <summary>What the administration of a member must know of its node.</summary>
-/// <param name="Folder">Holds the member's files.</param>
-/// <param name="Monitors">How many clients watch.</param>
+/// <summary>The node information that the Raft administration commands need.</summary>
+/// <param name="Folder">The folder that holds the member's files.</param>
+/// <param name="Monitors">Returns the number of clients in MONITOR mode.</param>
 internal sealed record NodeFacts(string Folder, DateTime Started, Func<int> Monitors);
 
-/// <summary>The commands about the group and its members, asked of this node's member.</summary>
-/// <param name="state">The member's state: its files are looked after here.</param>
+/// <summary>Executes the Raft administration commands on this node's member.</summary>
+/// <param name="state">The member's state machine, for checkpoints, verification and compaction.</param>
 internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts facts, IClock clock)
 {
     private const int ScanCount = 100;
@@ -130,7 +130,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
             case NotDone { Unknown: true }:
                 return new Reply.ErrorReply(RespErrors.Unavailable);
             case NotDone no:
-                return Reply.Err(no.Why == "not leading" ? "not a leader" : no.Why); // as administrators' tools know it
+                return Reply.Err(no.Why == "not leading" ? "not a leader" : no.Why); // Admin tools expect this text.
             case var other:
                 throw new InvalidOperationException($"the member answered {other.GetType().Name}");
         }
@@ -210,7 +210,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         return Reply.Array(Reply.Bulk("0"), Reply.Array(rows));
     }
 
-    /// <summary>Entries from an index to the end of the log as it is when it is reached.</summary>
+    /// <summary>Enumerates log entries from an index to the end, including entries appended meanwhile.</summary>
     private async IAsyncEnumerable<LogRow> RowsAsync(
         LogIndex from,
         bool raw,
@@ -253,7 +253,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         return trouble is null ? Reply.Ok : Reply.Err(trouble);
     }
 
-    /// <summary>Work on the state's file, however long it takes; it goes on when the client is gone.</summary>
+    /// <summary>Awaits an operation on the state file, with no timeout. Cancellation only ends the wait.</summary>
     private static Task<T> Upkeep<T>(Action<Action<T>> begin, CancellationToken cancel)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);

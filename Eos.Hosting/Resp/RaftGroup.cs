@@ -7,8 +7,8 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host.Resp;
 
-/// <summary>The replicated group as this node's member shows it.</summary>
-/// <param name="machine">The member's state, for reads that need no leader.</param>
+/// <summary>Provides access to the Raft group through this node's member.</summary>
+/// <param name="machine">The member's state machine, for stale reads that bypass the leader.</param>
 internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdmin admin) : IGroup
 {
     private volatile LeadershipChanged _leadership = new(default, null, MemberEndpoints.None, false);
@@ -16,10 +16,10 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
 
     public GroupView View => _view;
 
-    /// <summary>Hears what entries publish, in the order of the entries.</summary>
+    /// <summary>The callback that receives the messages published by log entries, in log order.</summary>
     public Action<ImmutableArray<Publication>>? Published { get; set; }
 
-    /// <summary>Who leads has changed.</summary>
+    /// <summary>Updates the view after a change of leadership.</summary>
     public void Learn(LeadershipChanged leadership)
     {
         _leadership = leadership;
@@ -69,7 +69,7 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
         }
     }
 
-    /// <summary>Null for this member itself: what it refused, nobody else takes.</summary>
+    /// <summary>Returns the leader's Redis endpoint, or null if it is unknown or this member is the leader.</summary>
     private string? RedisOf(MemberId? leader)
     {
         var known = _leadership;
@@ -80,7 +80,7 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
     }
 }
 
-/// <summary>Hears from the member who leads.</summary>
+/// <summary>Subscribes to a member's leadership changes, and passes them to a callback.</summary>
 internal sealed class LeadershipListener : ReceiveActor
 {
     private readonly IActorRef _member;

@@ -5,7 +5,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Host.Resp;
 
-/// <summary>How well a member is: good, to be looked at, or bad.</summary>
+/// <summary>The health of a member: healthy, in need of attention, or failing.</summary>
 internal enum NodeHealth
 {
     Green = 0,
@@ -13,13 +13,13 @@ internal enum NodeHealth
     Red = 2,
 }
 
-/// <summary>One thing that was looked at.</summary>
+/// <summary>The result of one health check.</summary>
 internal sealed record HealthLine(NodeHealth Health, string What, string Found)
 {
     public override string ToString() => $"[{Health.ToString().ToUpperInvariant()}] >> {What} {Found}";
 }
 
-/// <summary>What raft-info, quarkdb-info and quarkdb-health say, from what the member says of itself.</summary>
+/// <summary>Formats a member's status for the raft-info, quarkdb-info and quarkdb-health commands.</summary>
 internal static class RaftReports
 {
     private const string Line = "----------";
@@ -97,8 +97,8 @@ internal static class RaftReports
 
     public static NodeHealth Worst(IEnumerable<HealthLine> found) => found.Select(f => f.Health).DefaultIfEmpty().Max();
 
-    /// <param name="free">Bytes that are free where the data lie.</param>
-    /// <param name="size">Bytes that there are.</param>
+    /// <param name="free">The free space on the member's disk, in bytes.</param>
+    /// <param name="size">The total size of that disk, in bytes.</param>
     public static IReadOnlyList<HealthLine> Look(MemberStatus s, long free, long size)
     {
         var share = size > 0 ? 100.0 * free / size : 100;

@@ -4,8 +4,8 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// Answers of the machine as bytes. The machine knows arrays only; clients of version 3 get what Redis gives them: maps
-/// and sets.
+/// Serializes state machine replies. For RESP3 clients, arrays are written as maps or sets where Redis would return
+/// those types.
 /// </summary>
 internal static class ReplyText
 {

@@ -5,32 +5,31 @@ using Eos.Kernel;
 
 namespace Eos.Host.Resp;
 
-/// <summary>
-/// A request as it came: the name of the command and its arguments, all of them any bytes. At least one.
-/// </summary>
-/// <param name="Refusal">Why it is too large; what was too much of it is not there.</param>
+/// <summary>A parsed request: the command name and any arguments, all as binary strings. Never empty.</summary>
+/// <param name="Refusal">The reason if the request is too large. The excess data is then omitted.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RespCommand(ImmutableArray<ReadOnlyMemory<byte>> Words, string? Refusal = null);
 
 /// <summary>
-/// The client does not speak the protocol: the answer is an error with this text, and the end of the connection.
+/// Thrown when a client violates the protocol. The message is sent to the client as an error, and the connection is
+/// closed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespProtocolException(string text) : Exception(text);
 
 /// <summary>
-/// Bounds of one request: `eos.resp`. Beyond the first and the third it is refused, beyond the others it is a protocol
-/// error.
+/// The size limits of one request, from <c>eos.resp</c>. A request that exceeds <c>BulkBytes</c> or <c>CommandBytes</c>
+/// is rejected. Exceeding any other limit is a protocol error.
 /// </summary>
-/// <param name="BulkBytes">One argument.</param>
-/// <param name="Words">Arguments, the command's name included.</param>
-/// <param name="CommandBytes">All arguments together.</param>
-/// <param name="InlineBytes">A command typed as a line.</param>
-/// <param name="SkippedBytes">What is read to the end of a request in order to refuse it.</param>
+/// <param name="BulkBytes">The max size of one argument.</param>
+/// <param name="Words">The max number of arguments, including the command name.</param>
+/// <param name="CommandBytes">The max total size of the arguments.</param>
+/// <param name="InlineBytes">The max length of an inline command.</param>
+/// <param name="SkippedBytes">The max size of a request that is read to its end in order to reject it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespLimits(int BulkBytes, int Words, long CommandBytes, int InlineBytes, int SkippedBytes)
 {
-    /// <summary>Reads `eos.resp`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static RespLimits From(Settings s)
     {
         var bulk = s.Bytes("max-bulk");

@@ -10,9 +10,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// The Redis endpoint of a node: its port is open first, so that the member of the group can tell others where it is,
-/// and
-/// answers "unavailable" until the member is there.
+/// The Redis endpoint of a node. The port opens before the Raft member starts, so that the member can advertise it.
+/// Until the member is attached, requests fail with "unavailable".
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespDoor : IAsyncDisposable
@@ -28,11 +27,11 @@ public sealed class RespDoor : IAsyncDisposable
         _group = group;
     }
 
-    /// <summary>The port that was bound.</summary>
+    /// <summary>The port that the endpoint listens on.</summary>
     public int Port => _server.Port;
 
-    /// <summary>Opens the port that `eos.resp` names.</summary>
-    /// <exception cref="IOException">It is taken.</exception>
+    /// <summary>Opens the port that is configured in <c>eos.resp</c>.</summary>
+    /// <exception cref="IOException">The port is in use.</exception>
     public static async Task<RespDoor> OpenAsync(ActorSystem system)
     {
         var group = new LateGroup();
@@ -49,9 +48,9 @@ public sealed class RespDoor : IAsyncDisposable
         return new RespDoor(system, server, group);
     }
 
-    /// <summary>From here on requests go to this node's member of the group.</summary>
-    /// <param name="machine">The member's state, a <see cref="KvEngine"/>.</param>
-    /// <param name="folder">Holds the member's files.</param>
+    /// <summary>Starts passing requests to this node's Raft member.</summary>
+    /// <param name="machine">The member's state machine, which must be a <see cref="KvEngine"/>.</param>
+    /// <param name="folder">The folder that holds the member's files.</param>
     public void Serve(IActorRef member, IStateMachine machine, string folder)
     {
         var facts = new NodeFacts(folder, SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime, () =>
@@ -72,7 +71,7 @@ public sealed class RespDoor : IAsyncDisposable
     /// <summary>Closes the port and every connection.</summary>
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    /// <summary>A group that is not there yet.</summary>
+    /// <summary>Rejects all requests until the real group is set, and then forwards them.</summary>
     private sealed class LateGroup : IGroup
     {
         private static readonly GroupView Nobody = new(false, null);

@@ -7,10 +7,9 @@ using System.IO.Pipelines;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// Reads requests of the Redis protocol (RESP2 and RESP3 are the same in this direction): arrays of bulk strings, and
-/// lines typed by hand. Takes what is there, however it is cut, and remembers where it stopped; memory grows with what
-/// has come, not with what was announced. One a connection; after a <see cref="RespProtocolException"/> it is of no
-/// more use.
+/// Parses Redis requests, which are the same in RESP2 and RESP3: arrays of bulk strings, and inline commands. Parsing
+/// is incremental, so input may be split anywhere. Memory grows with the bytes received, not with declared lengths. Use
+/// one reader per connection, and discard it after a <see cref="RespProtocolException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespReader(RespLimits limits)
@@ -21,7 +20,7 @@ public sealed class RespReader(RespLimits limits)
     private const int SlabBytes = 8192;
     private readonly List<ReadOnlyMemory<byte>> _arguments = [];
 
-    /// <summary>The bounds of the requests that are read next.</summary>
+    /// <summary>The limits that apply to subsequent requests.</summary>
     public RespLimits Limits { get; set; } = limits;
 
     private int _expected;
@@ -31,23 +30,21 @@ public sealed class RespReader(RespLimits limits)
     private int _bulkLength = -1;
     private int _bulkFilled;
 
-    /// <summary>Why the request that is being read will be refused: the rest of it is read over.</summary>
+    /// <summary>The reason why the current request will be rejected. If set, its remaining data is skipped.</summary>
     private string? _refusal;
 
-    /// <summary>
-    /// Small words lie behind each other in one array, which is no larger than what had come when it was made.
-    /// </summary>
+    /// <summary>A buffer shared by small arguments. It is sized to the input available when it is allocated.</summary>
     private byte[] _slab = [];
     private int _slabUsed;
 
-    /// <summary>Where the search for the end of an unfinished line goes on.</summary>
+    /// <summary>The offset at which to resume searching for the end of an incomplete line.</summary>
     private long _searched;
 
     /// <summary>
-    /// Waits for at least one request and adds all that are there, at most <paramref name="atMost"/>. False: the client
-    /// has closed; half a request is dropped.
+    /// Waits for at least one request, and adds up to <paramref name="atMost"/> available requests. Returns false if
+    /// the client has closed the connection; an incomplete request is discarded.
     /// </summary>
-    /// <exception cref="RespProtocolException">The requests before the malformed one have been added.</exception>
+    /// <exception cref="RespProtocolException">A request is malformed. Earlier ones have been added.</exception>
     public async ValueTask<bool> ReadAsync(
         PipeReader pipe,
         ICollection<RespCommand> into,
@@ -69,10 +66,10 @@ public sealed class RespReader(RespLimits limits)
     }
 
     /// <summary>
-    /// Adds the requests that are whole, at most <paramref name="atMost"/>, and returns their number. What is consumed
-    /// is cut off the buffer's front, also when the last request is not complete.
+    /// Adds up to <paramref name="atMost"/> complete requests, and returns their number. Consumed bytes are removed
+    /// from the buffer, including those of an incomplete last request.
     /// </summary>
-    /// <exception cref="RespProtocolException">The requests before the malformed one have been added.</exception>
+    /// <exception cref="RespProtocolException">A request is malformed. Earlier ones have been added.</exception>
     public int Read(ref ReadOnlySequence<byte> buffer, ICollection<RespCommand> into, int atMost)
     {
         var bytes = new SequenceReader<byte>(buffer);
@@ -115,7 +112,7 @@ public sealed class RespReader(RespLimits limits)
     }
 
     /// <summary>
-    /// A line that begins with * announces an array; any other is a command by itself. Empty ones mean nothing.
+    /// Reads a request's first line: an array header (<c>*</c>) or an inline command. Ignores empty requests.
     /// </summary>
     private bool BeginCommand(ref SequenceReader<byte> bytes)
     {
@@ -201,7 +198,7 @@ public sealed class RespReader(RespLimits limits)
         return true;
     }
 
-    /// <summary>A line without its end, which is LF or CR LF.</summary>
+    /// <summary>Tries to read a line, and strips its LF or CRLF terminator.</summary>
     private bool Line(ref SequenceReader<byte> bytes, int max, string tooLong, out ReadOnlySpan<byte> line)
     {
         line = default;
@@ -219,7 +216,7 @@ public sealed class RespReader(RespLimits limits)
         Utf8Parser.TryParse(line[1..], out value, out var used) && used == line.Length - 1;
 }
 
-/// <summary>A line typed by hand: words between blanks, "with \"escapes\" and \x00", 'or as they are'.</summary>
+/// <summary>Splits an inline command at whitespace. Supports double quotes with escapes, and single quotes.</summary>
 internal static class InlineArguments
 {
     public static ImmutableArray<ReadOnlyMemory<byte>> Split(ReadOnlySpan<byte> line)

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Options;
 
 namespace Eos.Host.Resp;
 
-/// <summary>The Redis protocol on a port: takes connections and lets them go. What they ask is the group's.</summary>
+/// <summary>A Redis protocol server. It manages client connections, and passes requests to the Raft group.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespServer : IAsyncDisposable
 {
@@ -53,15 +53,14 @@ public sealed class RespServer : IAsyncDisposable
         Started = clock.Now;
     }
 
-    /// <summary>The port that was bound.</summary>
     public int Port => ((IPEndPoint)_listener.EndPoint).Port;
 
-    /// <summary>Connections now.</summary>
+    /// <summary>The number of open connections.</summary>
     public int Clients => _connections.Count;
 
     /// <summary>
-    /// Memory that all connections hold: requests that wait for their answers, answers that wait to be written, what is
-    /// set aside for large ones, transactions and channels.
+    /// The memory that all connections use for pending requests, unwritten replies, reservations for large replies,
+    /// transactions and channel names.
     /// </summary>
     public long BacklogBytes => Held.Bytes + Reserved.Bytes + Kept.Bytes;
 
@@ -90,7 +89,8 @@ public sealed class RespServer : IAsyncDisposable
     internal Pool Kept { get; } = new();
 
     /// <summary>
-    /// Clients have to wait until others have taken their answers. The other half of the memory is for large answers.
+    /// Whether half of the total backlog memory is in use, so that clients must wait until replies are written. The
+    /// other half is for large replies.
     /// </summary>
     internal bool IsOver => Held.Bytes + Kept.Bytes >= Settings.BacklogTotal / 2;
 
@@ -100,11 +100,9 @@ public sealed class RespServer : IAsyncDisposable
 
     internal long Rejected => Interlocked.Read(ref _rejected);
 
-    /// <summary>Opens the port.</summary>
-    /// <param name="group">Given the server when it is asked for, so that what entries publish reaches its
-    ///     subscribers.</param>
-    /// <exception cref="IOException">The port is taken.</exception>
-    /// <exception cref="Akka.Configuration.ConfigurationException">The certificate is not to be had.</exception>
+    /// <summary>Opens the port and starts accepting connections.</summary>
+    /// <exception cref="IOException">The port is in use.</exception>
+    /// <exception cref="Akka.Configuration.ConfigurationException">The TLS certificate cannot be loaded.</exception>
     public static async Task<RespServer> StartAsync(
         RespSettings settings,
         IGroup group,
@@ -123,7 +121,7 @@ public sealed class RespServer : IAsyncDisposable
             MaxReadBufferSize = SocketBuffer,
             MaxWriteBufferSize = SocketBuffer,
             UnsafePreferInlineScheduling = true,
-            WaitForDataBeforeAllocatingBuffer = false, // 4 KiB for a connection, and one system call less for a request
+            WaitForDataBeforeAllocatingBuffer = false, // Costs 4 KiB per connection, saves a system call per request.
             CreateBoundListenSocket = _ => Listen(place, settings.HasPortFallback),
         };
         var factory = new SocketTransportFactory(Options.Create(options), NullLoggerFactory.Instance);
@@ -134,7 +132,7 @@ public sealed class RespServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Says what an entry had to say to those who listen here.</summary>
+    /// <summary>Sends the messages that a log entry has published to this node's subscribers.</summary>
     public void Publish(System.Collections.Immutable.ImmutableArray<Kv.Publication> publications) =>
         Hub.Publish(publications);
 
@@ -152,7 +150,7 @@ public sealed class RespServer : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <summary>The connection is told when memory for large answers is given back.</summary>
+    /// <summary>Registers a connection to be resumed when memory reserved for large replies is released.</summary>
     internal void AwaitReserve(Connection connection) => _waiting.Enqueue(connection);
 
     private void Retry()
@@ -163,7 +161,7 @@ public sealed class RespServer : IAsyncDisposable
 
     internal void Report(Exception e, string what) => _log?.Error(e, what);
 
-    /// <summary>A listening socket whose connections notice a dead machine at the other end.</summary>
+    /// <summary>Creates a listening socket with TCP keepalive, so that connections detect dead peers.</summary>
     private static Socket Listen(DefaultEndPoint place, bool fallsBack)
     {
         var socket = place.Listen(fallsBack);
@@ -180,7 +178,7 @@ public sealed class RespServer : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // the port is closed
+            // The server is stopping.
         }
         catch (Exception e)
         {
@@ -214,7 +212,7 @@ public sealed class RespServer : IAsyncDisposable
                         or TimeoutException
             )
         {
-            // the client is gone, or does not speak TLS
+            // The client has disconnected, or its TLS handshake failed.
         }
         catch (Exception e)
         {
@@ -226,7 +224,7 @@ public sealed class RespServer : IAsyncDisposable
         }
     }
 
-    /// <summary>The connection in TLS; null when there are too many already.</summary>
+    /// <summary>Performs the TLS handshake. Returns null if the connection limit has been reached.</summary>
     private async Task<RespTlsStream?> OpenAsync(RespTls tls, ConnectionContext accepted)
     {
         try
@@ -276,9 +274,7 @@ public sealed class RespServer : IAsyncDisposable
                 + "(eos.resp.open)"
         : null;
 
-    /// <summary>
-    /// Lets subscribers go when this member leads no more, and clients that have been silent for too long.
-    /// </summary>
+    /// <summary>Periodically disconnects idle clients, and all subscribers if this member is not the leader.</summary>
     private async Task WatchAsync()
     {
         using var timer = new PollTimer(Settings.CheckInterval);
@@ -305,7 +301,7 @@ public sealed class RespServer : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // the server ends
+            // The server is stopping.
         }
     }
 }

@@ -5,33 +5,35 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Settings of the Redis endpoint: `eos.resp`. Sizes in bytes.</summary>
-/// <param name="Bind">Address to listen on.</param>
-/// <param name="Port">Port to listen on; 0: any free.</param>
-/// <param name="Limits">Bounds of one request.</param>
-/// <param name="Password">What clients must know; empty: nothing.</param>
-/// <param name="PasswordFile">A file of mode 0400 with the password; empty: <paramref name="Password"/> counts.</param>
-/// <param name="RequirePasswordForLocalhost">Clients on this machine must know it as well.</param>
-/// <param name="Tls">How clients are to be spoken to; null: in the clear.</param>
-/// <param name="Open">Clients on other machines are served although there is no password.</param>
-/// <param name="MaxClients">Connections at a time.</param>
-/// <param name="BacklogCommands">Requests of one connection that may wait for their answers.</param>
-/// <param name="BacklogBytes">Memory that these and their replies may take.</param>
-/// <param name="BacklogTotal">Memory that the requests and replies of all connections may take: half of it replies
-/// beyond <paramref name="QuestionBytes"/>.</param>
-/// <param name="EntryCommands">Consecutive writes of a connection that go into one entry of the log.</param>
-/// <param name="EntryBytes">The same in bytes, but for a single larger one.</param>
-/// <param name="EntryMost">The largest transaction.</param>
-/// <param name="FlushMost">What one entry of a FLUSHALL removes.</param>
-/// <param name="QuestionCommands">Consecutive reads of a connection that are asked together.</param>
-/// <param name="QuestionBytes">Memory that the replies to these may take; what does not fit is asked again.</param>
-/// <param name="ReplyMost">Memory that one reply may take.</param>
-/// <param name="ReadsInFlight">Such questions of a connection that are under way.</param>
-/// <param name="PushQueue">Memory that messages for one subscriber may take before it is let go.</param>
-/// <param name="ChannelBytes">Memory that the names of the channels of one subscriber may take.</param>
-/// <param name="WriteTimeout">A client that takes nothing of its answers for so long is let go.</param>
-/// <param name="IdleTimeout">A client that says nothing for so long is let go; 0: never.</param>
-/// <param name="CheckInterval">Between two looks at leadership and idle clients.</param>
+/// <summary>The settings of the Redis endpoint, from <c>eos.resp</c>. Sizes are in bytes.</summary>
+/// <param name="Bind">The address to listen on.</param>
+/// <param name="Port">The port to listen on, or 0 for any free port.</param>
+/// <param name="Limits">The size limits of one request.</param>
+/// <param name="Password">The password that clients must supply, or empty for none.</param>
+/// <param name="PasswordFile">A password file of mode 0400, or empty to use the inline password.</param>
+/// <param name="RequirePasswordForLocalhost">Whether local clients must also authenticate.</param>
+/// <param name="Tls">The TLS settings, or null for unencrypted connections.</param>
+/// <param name="Open">Whether remote clients are accepted even if no password is set.</param>
+/// <param name="MaxClients">The max number of concurrent connections.</param>
+/// <param name="BacklogCommands">The max number of pending requests per connection.</param>
+/// <param name="BacklogBytes">The max memory for one connection's pending requests and replies.</param>
+/// <param name="BacklogTotal">
+/// The max memory for the requests and replies of all connections. Half is for replies larger than
+/// <paramref name="QuestionBytes"/>.
+/// </param>
+/// <param name="EntryCommands">The max number of a connection's consecutive writes in one log entry.</param>
+/// <param name="EntryBytes">The max size of a log entry, unless a single write is larger.</param>
+/// <param name="EntryMost">The max size of a transaction.</param>
+/// <param name="FlushMost">The max amount that one log entry of a FLUSHALL removes.</param>
+/// <param name="QuestionCommands">The max number of a connection's consecutive reads in one query.</param>
+/// <param name="QuestionBytes">The max size of a query's replies. Reads that do not fit are resubmitted.</param>
+/// <param name="ReplyMost">The max size of one reply.</param>
+/// <param name="ReadsInFlight">The max number of concurrent queries per connection.</param>
+/// <param name="PushQueue">The max size of a subscriber's queued messages before it is disconnected.</param>
+/// <param name="ChannelBytes">The max memory for the channel names of one subscriber.</param>
+/// <param name="WriteTimeout">The time after which a client that reads no replies is disconnected.</param>
+/// <param name="IdleTimeout">The time after which an idle client is disconnected, or 0 for never.</param>
+/// <param name="CheckInterval">The interval between checks for lost leadership and idle clients.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespSettings(
     string Bind,
@@ -61,18 +63,18 @@ public sealed record RespSettings(
     TimeSpan CheckInterval
 )
 {
-    /// <summary>What its connections count against.</summary>
+    /// <summary>The budget that the endpoint's connections count toward.</summary>
     internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
 
-    /// <summary>Whether the port is replaced by a free one if it is in use.</summary>
+    /// <summary>Whether a free port is used instead if the configured port is in use.</summary>
     internal bool HasPortFallback { get; init; }
 
     private const int MaxUnauthenticatedArguments = 10;
     private const int StrangersBytes = 16 << 10;
 
     /// <summary>
-    /// Bounds of a request of a client that has not authenticated itself: enough for that, and the end of the
-    /// connection beyond.
+    /// The request limits for unauthenticated clients. They suffice for authentication, and a client that exceeds them
+    /// is disconnected.
     /// </summary>
     public RespLimits Strangers =>
         new(
@@ -83,7 +85,7 @@ public sealed record RespSettings(
             StrangersBytes
         );
 
-    /// <summary>Reads `eos.resp`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static RespSettings From(Settings s)
     {
         var wanted = RespTlsSettings.From(s.Section("ssl"));

@@ -9,14 +9,15 @@ using Eos.Kernel;
 
 namespace Eos.Host.Resp;
 
-/// <summary>TLS of the Redis endpoint: `eos.resp.ssl`, when `enable-ssl` is on.</summary>
-/// <param name="CertificatePath">A PKCS#12 file with certificate and private key; further certificates in it are
-///     sent with it.</param>
-/// <param name="HandshakeTimeout">A client that has not finished its handshake by then is let go.</param>
+/// <summary>The TLS settings of the Redis endpoint (<c>eos.resp.ssl</c>), used if <c>enable-ssl</c> is on.</summary>
+/// <param name="CertificatePath">
+/// A PKCS#12 file with the certificate and its private key. Other certificates in the file are sent as the chain.
+/// </param>
+/// <param name="HandshakeTimeout">The time after which a client still in the handshake is disconnected.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespTlsSettings(string CertificatePath, string CertificatePassword, TimeSpan HandshakeTimeout)
 {
-    /// <summary>Reads `eos.resp.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static RespTlsSettings From(Settings s)
     {
         var settings = new RespTlsSettings(
@@ -30,15 +31,13 @@ public sealed record RespTlsSettings(string CertificatePath, string CertificateP
     }
 }
 
-/// <summary>
-/// Opens TLS on connections. The server shows its certificate; clients prove themselves by the password.
-/// </summary>
+/// <summary>Establishes TLS on connections. Only the server presents a certificate; clients use the password.</summary>
 internal sealed class RespTls
 {
     private readonly SslServerAuthenticationOptions _options;
     private readonly TimeSpan _limit;
 
-    /// <exception cref="ConfigurationException">There is no such certificate.</exception>
+    /// <exception cref="ConfigurationException">The certificate cannot be loaded.</exception>
     public RespTls(RespTlsSettings settings)
     {
         _limit = settings.HandshakeTimeout;
@@ -68,10 +67,10 @@ internal sealed class RespTls
         };
     }
 
-    /// <summary>The connection with TLS around it.</summary>
-    /// <exception cref="OperationCanceledException">The handshake was not finished in time.</exception>
-    /// <exception cref="AuthenticationException"/>
-    /// <exception cref="IOException"/>
+    /// <summary>Performs the TLS handshake, and returns the encrypted connection.</summary>
+    /// <exception cref="OperationCanceledException">The handshake timed out.</exception>
+    /// <exception cref="AuthenticationException">The handshake failed.</exception>
+    /// <exception cref="IOException">The connection failed.</exception>
     public async Task<RespTlsStream> OpenAsync(IDuplexPipe plain, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -82,7 +81,7 @@ internal sealed class RespTls
     }
 }
 
-/// <summary>A connection inside TLS.</summary>
+/// <summary>Exposes a TLS stream as a duplex pipe.</summary>
 internal sealed class RespTlsStream(SslStream stream, TimeSpan limit) : IDuplexPipe
 {
     public PipeReader Input { get; } =
@@ -91,11 +90,11 @@ internal sealed class RespTlsStream(SslStream stream, TimeSpan limit) : IDuplexP
     public PipeWriter Output { get; } =
         PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: 16 << 10, leaveOpen: true));
 
-    /// <summary>Tells the client that this is the end and no attack that cuts off the rest.</summary>
+    /// <summary>Sends TLS <c>close_notify</c>, so that the client can rule out a truncation attack.</summary>
     public Task EndAsync() => stream.ShutdownAsync().WaitAsync(limit);
 }
 
-/// <summary>A pipe in both directions as one stream.</summary>
+/// <summary>Exposes a duplex pipe as a stream.</summary>
 internal sealed class PipeStream(IDuplexPipe pipe) : Stream
 {
     private readonly Stream _input = pipe.Input.AsStream(leaveOpen: true);

@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Which version of the Redis protocol a connection's answers have (HELLO).</summary>
+/// <summary>The Redis protocol version of a connection's replies, as negotiated by HELLO.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RespVersion
 {
@@ -15,8 +15,8 @@ public enum RespVersion
 }
 
 /// <summary>
-/// Writes answers. What version 2 has no word for is said in its nearest: maps, sets and pushes as arrays, truth as 1
-/// or 0, doubles as text.
+/// Writes Redis replies. Types that RESP2 lacks are written as their closest equivalent: maps, sets and pushes as
+/// arrays, booleans as 1 or 0, and doubles as strings.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RespWriter(IBufferWriter<byte> output)
@@ -25,10 +25,10 @@ public sealed class RespWriter(IBufferWriter<byte> output)
 
     private bool IsThree => Version == RespVersion.Three;
 
-    /// <summary>A word or two such as OK; an end of line within becomes a blank.</summary>
+    /// <summary>Writes a simple string, such as OK. Line breaks are replaced by spaces.</summary>
     public void Simple(string text) => Line('+', text);
 
-    /// <summary>"ERR what is wrong": a code in capitals, then text.</summary>
+    /// <summary>Writes an error. The text starts with an uppercase code, as in "ERR syntax error".</summary>
     public void Error(string text) => Line('-', text);
 
     public void Integer(long value) => Header(':', value);
@@ -44,7 +44,7 @@ public sealed class RespWriter(IBufferWriter<byte> output)
 
     public void Null() => output.Write(IsThree ? "_\r\n"u8 : "$-1\r\n"u8);
 
-    /// <summary>No array, where an array is expected (EXEC that did not run).</summary>
+    /// <summary>Writes null where an array is expected, as for an EXEC that did not run.</summary>
     public void NullArray() => output.Write(IsThree ? "_\r\n"u8 : "*-1\r\n"u8);
 
     public void Boolean(bool value) =>
@@ -71,7 +71,7 @@ public sealed class RespWriter(IBufferWriter<byte> output)
             Bulk(text);
     }
 
-    /// <summary>Text for people; version 3 says that it is plain.</summary>
+    /// <summary>Writes human-readable text: a verbatim string in RESP3, or a bulk string in RESP2.</summary>
     public void Verbatim(string text)
     {
         if (!IsThree)
@@ -85,16 +85,16 @@ public sealed class RespWriter(IBufferWriter<byte> output)
         output.Write("\r\n"u8);
     }
 
-    /// <summary>So many answers follow.</summary>
+    /// <summary>Writes an array header. The caller then writes the elements.</summary>
     public void Array(int count) => Header('*', count);
 
-    /// <summary>So many pairs of answers follow.</summary>
+    /// <summary>Writes a map header. The caller then writes the keys and values.</summary>
     public void Map(int pairs) => Header(IsThree ? '%' : '*', IsThree ? pairs : 2L * pairs);
 
     public void Set(int count) => Header(IsThree ? '~' : '*', count);
 
-    /// <summary>What nobody asked for: a published message.</summary>
-    /// <param name="always">The client understands a push in version 2 as well.</param>
+    /// <summary>Writes the header of a push, such as a published message.</summary>
+    /// <param name="always">Whether to use the push type even in RESP2, because the client supports it.</param>
     public void Push(int count, bool always = false) => Header(IsThree || always ? '>' : '*', count);
 
     private void Header(char kind, long value)

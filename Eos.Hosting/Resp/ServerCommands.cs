@@ -5,10 +5,10 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>Commands about the server: what it knows, how it is.</summary>
+/// <summary>Implements the server commands, such as COMMAND, INFO and CONFIG.</summary>
 internal static class ServerCommands
 {
-    /// <summary>The version of Redis whose protocol this is: clients choose their features by it.</summary>
+    /// <summary>The Redis version that is reported to clients, which use it to select features.</summary>
     public const string RedisVersion = "7.0.0";
 
     public static readonly EndpointCommand[] All =
@@ -60,7 +60,7 @@ internal static class ServerCommands
             w.Bulk(name);
     }
 
-    /// <summary>Name, arity, flags, first key, last key, step; and what newer clients expect after that.</summary>
+    /// <summary>Writes each command's name, arity, flags, key positions and the fields newer clients expect.</summary>
     private static LocalTurn Rows(IReadOnlyCollection<EndpointCommand?> commands) =>
         Session.Answer(w =>
         {
@@ -173,7 +173,7 @@ internal static class ServerCommands
     private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>INFO: sections of key:value lines.</summary>
+/// <summary>Formats the reply to INFO as sections of <c>key:value</c> lines.</summary>
 internal static class ServerInfo
 {
     public static string Text(RespServer server, IReadOnlyCollection<string> wanted)
@@ -239,8 +239,8 @@ internal static class ServerInfo
                     ),
                 ]
             ),
-            // clients ask this before they ask CLUSTER; redis_mode stays, since some refuse several keys in one command
-            // otherwise
+            // Clients check this field before they send CLUSTER. redis_mode stays "standalone", because some clients
+            // would otherwise reject commands with several keys.
             ("Cluster", [("cluster_enabled", 1)]),
         ];
         var all = wanted.Count == 0 || wanted.Any(w => w is "all" or "default" or "everything");

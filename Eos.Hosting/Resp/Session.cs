@@ -44,13 +44,13 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         set => _isAuthenticated = value;
     }
 
-    /// <summary>Said goodbye: nothing more is read.</summary>
+    /// <summary>Whether the client has sent QUIT, after which no more requests are read.</summary>
     public bool IsLeaving { get; set; }
 
-    /// <summary>Reads may be answered by a member that does not lead.</summary>
+    /// <summary>Whether a member other than the leader may serve reads, which may then be stale.</summary>
     public bool TakesStale { get; set; }
 
-    /// <summary>Messages come in QuarkDB's form, and other commands stay allowed while subscribed.</summary>
+    /// <summary>Whether pushes use QuarkDB's format, which also allows other commands while subscribed.</summary>
     public bool HasPushTypes
     {
         get => _hasPushTypes;
@@ -61,7 +61,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
 
     public Challenge? Challenge { get; set; }
 
-    /// <summary>Commands between MULTI and EXEC; null outside.</summary>
+    /// <summary>The transaction opened by MULTI, or null if there is none.</summary>
     public Transaction? Transaction { get; set; }
 
     public HashSet<string> Channels { get; } = new(StringComparer.Ordinal);
@@ -70,7 +70,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
 
     public int Subscriptions => Channels.Count + Patterns.Count;
 
-    /// <summary>Subscriptions whose confirmation is not written yet: no message may overtake it.</summary>
+    /// <summary>The number of unwritten subscription confirmations. Messages must not overtake them.</summary>
     public int PendingSubscriptions => Volatile.Read(ref _pendingSubscriptions);
 
     public void Pending(int change) => Interlocked.Add(ref _pendingSubscriptions, change);
@@ -81,7 +81,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
 
     public static LocalTurn Error(string text) => new(w => w.Error(text));
 
-    /// <summary>Takes the next request.</summary>
+    /// <summary>Handles the next request, batching consecutive reads or writes.</summary>
     public void Take(Request request)
     {
         if (IsLeaving)
@@ -106,7 +106,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         connection.Take(turn);
     }
 
-    /// <summary>The next request is too large to be taken.</summary>
+    /// <summary>Rejects the next request because it is too large.</summary>
     public void Refuse(string why)
     {
         if (IsLeaving)
@@ -115,7 +115,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         connection.Take(Spoil($"ERR {Errno.FileTooLarge.Text()}: {why}"));
     }
 
-    /// <summary>What was gathered so far goes on its way.</summary>
+    /// <summary>Closes the current batch of data commands, and enqueues it on the connection.</summary>
     public void Seal()
     {
         if (_open is null)
@@ -124,7 +124,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         _open = null;
     }
 
-    /// <summary>A turn for data commands that go together, answered in one array.</summary>
+    /// <summary>Creates the turn that runs a transaction's commands and returns their replies in one array.</summary>
     public DataTurn Together(IReadOnlyList<Request> requests, Access access)
     {
         var turn = new DataTurn(server.Group, connection, access, TakesStale, DataTurn.Form.Together);
@@ -133,7 +133,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         return turn;
     }
 
-    /// <summary>The connection has ended.</summary>
+    /// <summary>Removes the session's subscriptions and MONITOR registration after the connection closes.</summary>
     public void End()
     {
         server.Hub.Forget(connection);
@@ -141,8 +141,8 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     }
 
     /// <summary>
-    /// Keeps so much for the client beyond its request, unless that is too much: for all connections together a quarter
-    /// of their memory, each one a little in any case.
+    /// Tries to reserve memory for session state that outlives a request. All connections share a quarter of the total
+    /// backlog memory, but each may always use <c>EntryBytes</c>.
     /// </summary>
     public bool Keep(long bytes)
     {
@@ -164,7 +164,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         return bytes;
     }
 
-    /// <summary>Names of channels that are new to the client; why they are too many, or null.</summary>
+    /// <summary>Reserves memory for new channel names. Returns an error if a limit is exceeded, or else null.</summary>
     public string? KeepChannels(IEnumerable<string> names)
     {
         var bytes = names.Sum(SizeOf);
@@ -214,7 +214,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         return known.Run(this, request);
     }
 
-    /// <summary>A command that can't be queued spoils the transaction.</summary>
+    /// <summary>Returns an error reply, and marks the open transaction, if any, as failed.</summary>
     private LocalTurn Spoil(string error)
     {
         Transaction?.Spoil();

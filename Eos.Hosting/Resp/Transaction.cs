@@ -3,7 +3,7 @@ using Eos.Kv;
 namespace Eos.Host.Resp;
 
 /// <summary>
-/// Commands between MULTI and EXEC. They become one entry of the log, or one question if all of them only look.
+/// The commands queued between MULTI and EXEC. They run as one log entry, or as one query if all are read-only.
 /// </summary>
 internal sealed class Transaction(Session session)
 {
@@ -21,14 +21,14 @@ internal sealed class Transaction(Session session)
     private bool _spoilt;
     private bool _writes;
 
-    /// <summary>EXEC will refuse.</summary>
+    /// <summary>Marks the transaction as failed, so that EXEC rejects it.</summary>
     public void Spoil()
     {
         _spoilt = true;
         Drop();
     }
 
-    /// <summary>Nothing is kept for it any more.</summary>
+    /// <summary>Discards the queued commands and releases their memory.</summary>
     public void Drop()
     {
         session.Drop(_bytes);

@@ -2,69 +2,69 @@ using Eos.Kv;
 
 namespace Eos.Host.Resp;
 
-/// <summary>What a turn needs of the turns before it on its connection.</summary>
+/// <summary>Specifies which earlier requests on a connection must complete before a turn starts.</summary>
 internal enum TurnKind
 {
-    /// <summary>Nothing: it happens when its answer is due.</summary>
+    /// <summary>The turn has no dependencies, and runs when its reply is due.</summary>
     Local,
 
-    /// <summary>Earlier reads must be done, or they might see it.</summary>
+    /// <summary>Earlier reads must complete first, or they might observe this write.</summary>
     Write,
 
-    /// <summary>Earlier writes must be done, or it might miss them.</summary>
+    /// <summary>Earlier writes must complete first, or this read might miss them.</summary>
     Read,
 
-    /// <summary>Everything earlier must be done.</summary>
+    /// <summary>All earlier requests must complete first.</summary>
     Alone,
 }
 
 /// <summary>
-/// One answer, or the answers of commands that go together, in the order of a connection. Started, written and
-/// forgotten by the connection's pump.
+/// A unit of work in a connection's reply order: one command, or a batch of commands. The connection's pump starts the
+/// turn, writes its replies and then discards it.
 /// </summary>
 internal abstract class Turn
 {
     public abstract TurnKind Kind { get; }
 
     /// <summary>
-    /// Requests that wait for this turn, and the memory they take: counted against the connection's backlog.
+    /// The number of requests in this turn. They and their memory count toward the connection's backlog.
     /// </summary>
     public int Commands { get; protected set; } = 1;
 
     public long Bytes { get; protected set; } = 64;
 
-    /// <summary>Memory of answers that wait to be written, counted against the connection's backlog.</summary>
+    /// <summary>The size of the unwritten replies in bytes, which counts toward the connection's backlog.</summary>
     public long Replies { get; protected set; }
 
-    /// <summary>Memory that must be set aside before the turn is started; what is set aside for it now.</summary>
+    /// <summary>The memory that must be reserved before the turn starts, in bytes.</summary>
     public long Needs { get; protected set; }
 
     public long Reserve { get; protected set; }
 
-    /// <summary>The answer can be written, or the next part of it.</summary>
+    /// <summary>Whether the reply, or its next part, is ready to be written.</summary>
     public abstract bool IsDone { get; }
 
-    /// <summary>Nothing is asked any more.</summary>
+    /// <summary>Whether the turn has received all of its replies.</summary>
     public virtual bool IsComplete => IsDone;
 
-    /// <summary>It is to be started again, to get more of its answer.</summary>
+    /// <summary>Whether the turn must be started again to fetch its remaining replies.</summary>
     public virtual bool Waits => false;
 
-    /// <summary>The request is held by the turn.</summary>
+    /// <summary>Adds the size of a request to the memory that the turn holds.</summary>
     public void Carry(long bytes) => Bytes += bytes;
 
-    /// <summary>Which turn of the kind was started last, if it is not complete yet.</summary>
+    /// <summary>Sets the previously started turn of the same kind, or null if that turn has completed.</summary>
     public virtual void Follow(Turn? before) { }
 
     public virtual void Start() { }
 
     public abstract void Write(RespWriter output);
 
-    /// <summary>After each <see cref="Write"/>: whether there is more to come.</summary>
+    /// <summary>Called after each <see cref="Write"/>. Returns true if more replies will follow.</summary>
     public virtual bool GoesOn() => false;
 }
 
-/// <summary>Answered by this node, at once, when its turn to be answered comes.</summary>
+/// <summary>A command that this node executes synchronously when its reply is due.</summary>
 internal sealed class LocalTurn(Action<RespWriter> write) : Turn
 {
     public override TurnKind Kind => TurnKind.Local;
@@ -74,7 +74,7 @@ internal sealed class LocalTurn(Action<RespWriter> write) : Turn
     public override void Write(RespWriter output) => write(output);
 }
 
-/// <summary>A question about the group that takes a while.</summary>
+/// <summary>The base class for commands that query the Raft group asynchronously.</summary>
 internal abstract class SlowTurn<T>(Connection connection) : Turn
 {
     private Action<RespWriter>? _write;
@@ -92,7 +92,7 @@ internal abstract class SlowTurn<T>(Connection connection) : Turn
 
     protected abstract void Write(RespWriter output, T answer);
 
-    /// <summary>Memory that the answer takes until it is written.</summary>
+    /// <summary>Returns the memory that the reply uses until it is written, in bytes.</summary>
     protected abstract long SizeOf(T answer);
 
     private async Task RunAsync()
@@ -116,7 +116,7 @@ internal abstract class SlowTurn<T>(Connection connection) : Turn
     }
 }
 
-/// <summary>A command about the group and its members.</summary>
+/// <summary>Executes a Raft administration command.</summary>
 internal sealed class AdminTurn(IGroup group, Request request, Connection connection) : SlowTurn<Reply>(connection)
 {
     protected override Task<Reply> AskAsync(CancellationToken closed) => group.AdministerAsync(request, closed);
@@ -126,7 +126,7 @@ internal sealed class AdminTurn(IGroup group, Request request, Connection connec
     protected override long SizeOf(Reply answer) => answer.Size;
 }
 
-/// <summary>A command about the group as a Redis cluster.</summary>
+/// <summary>Executes a CLUSTER subcommand.</summary>
 internal sealed class ClusterTurn(IGroup group, Connection connection, Action<RespWriter, ClusterView> write)
     : SlowTurn<ClusterView>(connection)
 {

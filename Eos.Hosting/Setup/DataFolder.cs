@@ -6,7 +6,7 @@ using Eos.Roster;
 
 namespace Eos.Host;
 
-/// <summary>The folder that holds everything that a node owns; one process at a time.</summary>
+/// <summary>The folder that holds all of a node's files. Only one process can use it at a time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DataFolder : IDisposable
 {
@@ -22,33 +22,32 @@ public sealed class DataFolder : IDisposable
 
     public string Path { get; }
 
-    /// <summary>Other users of the machine can't enter it.</summary>
+    /// <summary>Whether the folder is inaccessible to other users of the machine.</summary>
     internal bool IsPrivate { get; private init; }
 
     public string Keytab => System.IO.Path.Combine(Path, "keytab");
 
-    /// <summary>The instance's own certificate authority, if it has one.</summary>
+    /// <summary>The path of the instance's own certificate authority, if it has one.</summary>
     internal string Authority => System.IO.Path.Combine(Path, Authentication.InstanceAuthority.FileName);
 
-    /// <summary>Journal of the node's own persistent actors: its filesystems.</summary>
+    /// <summary>The path of the journal for the node's local persistent actors, its filesystems.</summary>
     public string Journal => JournalOf(Path);
 
-    /// <summary>Files of the node's members of groups.</summary>
+    /// <summary>The folder that holds the files of the node's Raft members.</summary>
     public string Qdb => System.IO.Path.Combine(Path, "qdb");
 
-    /// <summary>The Unix socket for people on this machine, unless the settings name another place.</summary>
+    /// <summary>The default path of the Unix socket for local users.</summary>
     public string Socket => System.IO.Path.Combine(Path, "socket");
 
-    /// <summary>The folder of a filesystem.</summary>
     public string Filesystem(uint id) => System.IO.Path.Combine(Path, "fst", id.ToString());
 
     private string PortFile => System.IO.Path.Combine(Path, "node.port");
 
     private string StatusFile => StatusOf(Path);
 
-    /// <summary>Takes the folder, made if it is not there, and closes it to other users.</summary>
-    /// <exception cref="EosException">ENOTSUP: it has a format that this version does not know.</exception>
-    /// <exception cref="ConfigurationException">Another process has it, or it can't be written.</exception>
+    /// <summary>Creates the folder if necessary, locks it, and makes it inaccessible to other users.</summary>
+    /// <exception cref="EosException">ENOTSUP: this version does not support the folder's format.</exception>
+    /// <exception cref="ConfigurationException">The folder is locked by another process, or not writable.</exception>
     public static DataFolder Take(string path)
     {
         var file = LockOf(path);
@@ -58,7 +57,7 @@ public sealed class DataFolder : IDisposable
             new FormatFile(path).Check();
             var isPrivate = PrivateFolder.TryClose(path);
             var held = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            StableStorage.FlushFolder(path); // keys and port may be of a life that ended before it had done so
+            StableStorage.FlushFolder(path); // An earlier run may have exited before it synced the keys and port.
             return new DataFolder(path, held) { IsPrivate = isPrivate };
         }
         catch (UnauthorizedAccessException e)
@@ -75,10 +74,10 @@ public sealed class DataFolder : IDisposable
     }
 
     /// <summary>
-    /// Takes the folder. A process that still has it although its node has ended writes what it had in memory, and is
-    /// waited for.
+    /// Locks the folder. If the lock is held by a process whose node has stopped and that is still flushing its data,
+    /// waits for that process.
     /// </summary>
-    /// <exception cref="ConfigurationException">As with <see cref="Take"/>.</exception>
+    /// <exception cref="ConfigurationException">See <see cref="Take"/>.</exception>
     public static async Task<DataFolder> TakeAsync(string path)
     {
         using var timer = new PeriodicTimer(Pause);
@@ -96,12 +95,11 @@ public sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Whether a node has run on it.</summary>
+    /// <summary>Checks whether the path is a data folder in which a node has run.</summary>
     public static bool IsOne(string path) => File.Exists(LockOf(path));
 
     /// <summary>
-    /// The port of remoting that this node has had from its first start on, when it was free to choose; null before
-    /// that.
+    /// Returns the remoting port that was chosen automatically at the node's first start, or null if none was chosen.
     /// </summary>
     public int? RemotingPort() =>
         File.Exists(PortFile) && int.TryParse(File.ReadAllText(PortFile), out var port) ? port : null;
@@ -109,8 +107,8 @@ public sealed class DataFolder : IDisposable
     public void KeepRemotingPort(int port) => StableStorage.WriteFile(PortFile, Encoding.ASCII.GetBytes($"{port}\n"));
 
     /// <summary>
-    /// One line of key=value for scripts and people. It is of this life only, and is also said when the disk syncs
-    /// nothing: so it is not synced.
+    /// Writes the status file, a line of <c>key=value</c> pairs. The file is not synced, because it applies only to
+    /// this run and must be written even when the disk cannot sync.
     /// </summary>
     public void WriteStatus(string line)
     {
@@ -119,7 +117,7 @@ public sealed class DataFolder : IDisposable
         File.Move(part, StatusFile, overwrite: true);
     }
 
-    /// <summary>Whether the last that a node on it said is that it is down.</summary>
+    /// <summary>Checks whether the last status that a node wrote to the folder is <c>down</c>.</summary>
     private static bool HasEnded(string path) =>
         File.Exists(StatusOf(path))
         && File.ReadAllText(StatusOf(path)).Contains(" state=down ", StringComparison.Ordinal);

@@ -3,13 +3,13 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>What is done with the files of a data folder before its node starts.</summary>
+/// <summary>Operations on the files of a data folder that run before its node starts.</summary>
 internal static class FolderFiles
 {
-    /// <summary>Has the id of the node's process, for `eos status` and `eos down`.</summary>
+    /// <summary>The file that holds the node's process id, for <c>eos status</c> and <c>eos down</c>.</summary>
     public const string ProcessFile = "host.pid";
 
-    /// <summary>A full disk does not keep a node from starting.</summary>
+    /// <summary>Writes the process id file. Only warns on failure, so a full disk does not block startup.</summary>
     public static void NoteProcess(DataFolder folder)
     {
         var file = Path.Combine(folder.Path, ProcessFile);
@@ -25,12 +25,12 @@ internal static class FolderFiles
         }
     }
 
-    /// <summary>The remoting address that the node had when it last ran; null: not known.</summary>
+    /// <summary>Returns the remoting address from the node's last run, or null if it is unknown.</summary>
     public static string? LastPlace(string data) =>
         StatusLine.Read(data)?["remoting"] is { } place and not "-" ? place : null;
 
-    /// <summary>Renames the files of the node's member, so that it begins without any.</summary>
-    /// <returns>Their new folder; null: there were none.</returns>
+    /// <summary>Moves the files of the node's Raft member aside, so that the member starts empty.</summary>
+    /// <returns>The new folder of the files, or null if there were none.</returns>
     public static string? PutMemberAside(DataFolder folder)
     {
         if (!Directory.Exists(folder.Qdb))

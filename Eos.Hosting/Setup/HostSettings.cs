@@ -6,17 +6,19 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>Settings of a node as a whole: `eos.node`.</summary>
-/// <param name="Host">The name or address by which others reach this node.</param>
-/// <param name="Filesystem">Number of the node's first filesystem; 0: the digits at the end of the node's name,
-///     else 1.</param>
-/// <param name="FilesystemStep">From the number of one filesystem to that of the node's next.</param>
-/// <param name="Space">The space of the filesystems.</param>
+/// <summary>The node-wide settings, from <c>eos.node</c>.</summary>
+/// <param name="Host">The name or address at which other nodes reach this node.</param>
+/// <param name="Filesystem">
+/// The id of the node's first filesystem. If 0, the digits at the end of the node's name are used, or 1 if there are
+/// none.
+/// </param>
+/// <param name="FilesystemStep">The difference between the ids of the node's consecutive filesystems.</param>
+/// <param name="Space">The space that the node's filesystems belong to.</param>
 /// <param name="Group">The group of the filesystems within their space.</param>
-/// <param name="Geotag">Where the node stands.</param>
-/// <param name="RestartPause">Wait before an actor system that ended by itself is started again.</param>
-/// <param name="PortPatience">How long to wait at start for the port by which others know this node.</param>
-/// <param name="KeysInterval">Between two looks at the keys and the format of the instance.</param>
+/// <param name="Geotag">The physical location of the node.</param>
+/// <param name="RestartPause">The delay before an actor system that terminated by itself is restarted.</param>
+/// <param name="PortPatience">The max time to wait at startup for the remoting port to become free.</param>
+/// <param name="KeysInterval">The interval at which the instance's keys and format version are polled.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HostSettings(
     string Host,
@@ -32,7 +34,7 @@ public sealed record HostSettings(
 {
     private const int MaxFilesystems = 65534;
 
-    /// <summary>After so long without work, unused memory goes back to the system; 0: never.</summary>
+    /// <summary>The idle time after which unused memory is returned to the system, or 0 for never.</summary>
     public TimeSpan TrimAfter { get; init; }
 
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
@@ -71,11 +73,10 @@ public sealed record HostSettings(
         return settings;
     }
 
-    /// <summary>
-    /// The numbers of so many filesystems of a node of that name: a step apart, so that the node may get more later.
-    /// </summary>
-    /// <exception cref="ConfigurationException">There are no such numbers, or they could be those of another
-    ///     node.</exception>
+    /// <summary>Returns filesystem ids for a node, spaced by the step so that it can add more later.</summary>
+    /// <exception cref="ConfigurationException">
+    /// The ids are out of range, or could collide with another node's.
+    /// </exception>
     public ImmutableArray<uint> FilesystemsOf(string node, int count)
     {
         var first = FirstOf(node);
@@ -91,7 +92,7 @@ public sealed record HostSettings(
         return [.. Enumerable.Range(0, count).Select(n => first + (uint)(n * FilesystemStep))];
     }
 
-    /// <summary>Whether only this machine reaches what listens under that name.</summary>
+    /// <summary>Checks whether the host is <c>localhost</c> or a loopback address.</summary>
     internal static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 

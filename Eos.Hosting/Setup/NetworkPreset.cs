@@ -3,13 +3,13 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>The defaults of the timeouts for one kind of network.</summary>
+/// <summary>Provides the default timeouts for a type of network, LAN or WAN.</summary>
 internal static class NetworkPreset
 {
     public const string Key = "eos.node.network",
         Wan = "wan";
 
-    /// <exception cref="ConfigurationException">There is no such preset.</exception>
+    /// <exception cref="ConfigurationException">The preset does not exist.</exception>
     public static Config For(string network) =>
         network switch
         {

@@ -4,17 +4,17 @@ using Akka.Configuration;
 
 namespace Eos.Host;
 
-/// <summary>Where a node listens, given the name by which others reach it.</summary>
+/// <summary>Determines the addresses that a node listens on from its public host name.</summary>
 internal static class NodeAddresses
 {
     public const string BindKey = "eos.node.bind";
 
-    /// <summary>An IPv6 address in brackets, so that a port can follow it.</summary>
+    /// <summary>Encloses an IPv6 address in brackets, so that a port can be appended.</summary>
     public static string Bracketed(string host) => host.Contains(':') && !host.StartsWith('[') ? $"[{host}]" : host;
 
-    /// <summary>The addresses for remoting and for all other ports.</summary>
-    /// <param name="bind">Empty: they follow from the host.</param>
-    /// <exception cref="ConfigurationException">The machine has no such address.</exception>
+    /// <summary>Returns the listening addresses for remoting and for all other ports.</summary>
+    /// <param name="bind">The address to bind to, or empty to derive the addresses from the host.</param>
+    /// <exception cref="ConfigurationException">The bind address does not belong to this machine.</exception>
     public static (string Remoting, string Others) ListeningFor(string host, string bind)
     {
         if (bind.Length > 0)
@@ -31,8 +31,8 @@ internal static class NodeAddresses
                 ? "::"
                 : "0.0.0.0";
 
-        // Debian gives the machine's name to 127.0.1.1, and behind NAT the name leads to the router. Others then know
-        // an address that this machine can't tell, of either family.
+        // Debian maps the host name to 127.0.1.1, and behind NAT the name resolves to the router. Peers then use an
+        // IPv4 or IPv6 address that this machine cannot determine.
         var isOwn =
             HostSettings.IsLoopback(host)
             || (addresses is [var first, ..] && !IPAddress.IsLoopback(first) && IsLocal(first));
@@ -41,7 +41,7 @@ internal static class NodeAddresses
             : (all, all);
     }
 
-    /// <summary>IPv4 first, as remoting chooses. Empty: the name is not known.</summary>
+    /// <summary>Resolves a host, IPv4 addresses first as remoting does. Returns an empty array on failure.</summary>
     public static IPAddress[] Resolve(string host)
     {
         try
@@ -60,7 +60,7 @@ internal static class NodeAddresses
         }
     }
 
-    /// <summary>Binds a socket as the node's ports do, and closes it.</summary>
+    /// <summary>Tests a port by binding a socket in the same way as the node's endpoints, and closing it.</summary>
     public static SocketError TryListen(IPAddress address, int port)
     {
         try

@@ -4,14 +4,14 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>The keytab of a node: what all nodes of an instance share, and nobody else may know.</summary>
+/// <summary>Manages a node's keytab, which holds the secrets that all nodes of an instance share.</summary>
 internal static class NodeKeytab
 {
     /// <summary>
-    /// The settings in the keytab. The first node of an instance creates it, and closes the Redis port in it if others
-    /// can reach the instance.
+    /// Returns the settings in the keytab. The first node of an instance creates the keytab, with a Redis password if
+    /// other machines can reach the instance.
     /// </summary>
-    /// <param name="settings">All stronger settings of the node.</param>
+    /// <param name="settings">The node's settings that take precedence over the keytab.</param>
     public static Config OpenOrCreate(DataFolder folder, Config settings)
     {
         if (!File.Exists(folder.Keytab))
@@ -23,7 +23,7 @@ internal static class NodeKeytab
         return ConfigurationFactory.ParseString(source).WithFallback(keytab);
     }
 
-    /// <summary>Empty if the keytab is missing or damaged. <see cref="OpenOrCreate"/> says what is wrong.</summary>
+    /// <summary>Returns empty settings if the keytab is unusable. <see cref="OpenOrCreate"/> reports why.</summary>
     public static Config ReadIfUsable(string dataFolder)
     {
         try
@@ -36,7 +36,7 @@ internal static class NodeKeytab
         }
     }
 
-    /// <summary>Whether others reach the node, and its Redis port serves somebody without a password.</summary>
+    /// <summary>Checks whether a remotely reachable node accepts any Redis client without a password.</summary>
     public static bool LeavesRedisOpen(Config settings)
     {
         var resp = new Settings(settings, "eos.resp");

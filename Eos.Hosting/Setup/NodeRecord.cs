@@ -6,13 +6,13 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>A disk that was named by its path, and the filesystem that it is.</summary>
-/// <param name="IsRemoved">`fs rm` has removed it; its path is not taken for that of a new disk.</param>
+/// <summary>Maps the path of a disk to the filesystem on it.</summary>
+/// <param name="IsRemoved">Whether <c>fs rm</c> removed the disk, so that it is not added as a new one.</param>
 internal sealed record DiskRecord(string Path, uint Id, string Uuid, bool IsRemoved = false);
 
 /// <summary>
-/// What a node was told once and needs at every start: `node.json` in its data folder. A node that has all of that in
-/// its settings has no such file.
+/// The contents of <c>node.json</c> in the data folder: values that are given once and needed at every start. The file
+/// is absent if the node's settings provide all of them.
 /// </summary>
 internal sealed record NodeRecord
 {
@@ -22,31 +22,31 @@ internal sealed record NodeRecord
 
     public string? Name { get; init; }
 
-    /// <summary>Empty: as the command line says.</summary>
+    /// <summary>The node's roles, or empty to use those on the command line.</summary>
     public ImmutableArray<string> Roles { get; init; } = [];
 
-    /// <summary>They count where the command line and its file say nothing.</summary>
+    /// <summary>The recorded settings. The command line and the configuration file take precedence.</summary>
     public ImmutableSortedDictionary<string, string> Settings { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>The id of the token by which the node came; null: it came by none.</summary>
+    /// <summary>The id of the token that the node joined with, or null if it did not use one.</summary>
     public string? Token { get; init; }
 
     [JsonIgnore]
     public bool HasJoined => Token is not null;
 
-    /// <summary>By this the node that gave a token tells a repeated request from a second use.</summary>
+    /// <summary>The id of the join attempt, which lets the token's issuer distinguish a retry from a reuse.</summary>
     public string Attempt { get; init; } = "";
 
-    /// <summary>The members of the group as last heard, without this node.</summary>
+    /// <summary>The last known members of the Raft group, excluding this node.</summary>
     public ImmutableArray<string> Members { get; init; } = [];
 
-    /// <summary>Paths of disks that have no number yet.</summary>
+    /// <summary>The paths of disks that have no filesystem id yet.</summary>
     public ImmutableArray<string> NewDisks { get; init; } = [];
 
     public ImmutableArray<DiskRecord> Disks { get; init; } = [];
 
-    /// <exception cref="ConfigurationException">The file is damaged.</exception>
+    /// <exception cref="ConfigurationException">The file is corrupt or unreadable.</exception>
     public static NodeRecord Read(string folder)
     {
         var file = Path.Combine(folder, FileName);
@@ -62,7 +62,7 @@ internal sealed record NodeRecord
         }
     }
 
-    /// <summary>Returns when the change is stored.</summary>
+    /// <summary>Applies a change to the record, stores the result durably and returns it.</summary>
     public static NodeRecord Change(string folder, Func<NodeRecord, NodeRecord> change)
     {
         lock (Changing)

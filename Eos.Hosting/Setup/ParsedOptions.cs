@@ -15,8 +15,8 @@ internal sealed class ParsedOptions
     private readonly Dictionary<string, Option> _options;
     private readonly ParseResult _result;
 
-    /// <param name="maxOperands">How many arguments that are not options the command takes.</param>
-    /// <param name="options">The names of its options. Those that take a value end in `=`.</param>
+    /// <param name="maxOperands">The max number of positional arguments.</param>
+    /// <param name="options">The option names. The name of an option that takes a value ends in <c>=</c>.</param>
     public ParsedOptions(IReadOnlyList<string> args, int maxOperands, IEnumerable<string> options)
     {
         _options = options.Select(Define).ToDictionary(option => option.Name);
@@ -34,7 +34,7 @@ internal sealed class ParsedOptions
 
     public IReadOnlyList<string> Operands { get; }
 
-    /// <summary>The first argument that the command does not take, or null.</summary>
+    /// <summary>The first argument that the command does not accept, or null.</summary>
     public string? Unknown { get; }
 
     /// <summary>The first option whose value is missing or empty, or null.</summary>

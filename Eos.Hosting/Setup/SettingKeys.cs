@@ -4,12 +4,12 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>Compares the keys that somebody has set with those that Eos has.</summary>
+/// <summary>Validates configured keys against the settings that Eos defines.</summary>
 internal static class SettingKeys
 {
     private const string Presets = "eos.raft.presets.";
 
-    /// <summary>Plugins of the engine, which has further keys for them.</summary>
+    /// <summary>The prefixes of Akka.NET plugin sections, in which Akka.NET defines additional keys.</summary>
     private static readonly string[] Plugins =
     [
         "eos.persistence.journal.",
@@ -31,7 +31,7 @@ internal static class SettingKeys
 
     public static bool IsList(string key) => Known.GetValueOrDefault(key) == Kind.List;
 
-    /// <summary>A sentence for each key that is unknown, or has a value of another kind than it takes.</summary>
+    /// <summary>Returns an error message for each key that is unknown or has the wrong kind of value.</summary>
     public static IEnumerable<string> Mistakes(Config given) =>
         Flatten(given).Select(key => Mistake(key.Path, key.Kind)).OfType<string>().Distinct();
 
@@ -53,7 +53,7 @@ internal static class SettingKeys
             };
     }
 
-    /// <summary>Other keys are the engine's, or stand there to be substituted, unless they are nearly ours.</summary>
+    /// <summary>Rejects a non-Eos key only if it resembles an Eos key. Akka.NET or a substitution may use it.</summary>
     private static string? MistakeOutside(string key)
     {
         if (key == "eos")
@@ -65,13 +65,13 @@ internal static class SettingKeys
         return meant.Distance <= 2 ? $"there is no setting {key}; the nearest is {meant.Key}" : null;
     }
 
-    /// <summary>Presets may have any name.</summary>
+    /// <summary>Maps a key of a Raft preset, which may have any name, to the key of the default preset.</summary>
     private static string AsDefault(string key) =>
         key.StartsWith(Presets, StringComparison.Ordinal) && key.IndexOf('.', Presets.Length) is > 0 and var dot
             ? $"{Presets}default{key[dot..]}"
             : key;
 
-    /// <summary>A key in the wrong section is nearer than one that only looks alike.</summary>
+    /// <summary>Finds the most similar known key. The same name in another section beats a distant spelling.</summary>
     private static (string Key, int Distance) Nearest(string key)
     {
         var name = key[key.LastIndexOf('.')..];
@@ -81,7 +81,7 @@ internal static class SettingKeys
             .MinBy(near => (near.Distance > 3 && !near.Key.EndsWith(name, StringComparison.Ordinal), near.Distance));
     }
 
-    /// <summary>Characters to insert, remove or replace.</summary>
+    /// <summary>Returns the Levenshtein edit distance between two strings.</summary>
     private static int Distance(string one, string other)
     {
         var row = Enumerable.Range(0, other.Length + 1).ToArray();

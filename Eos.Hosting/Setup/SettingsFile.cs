@@ -5,9 +5,9 @@ using Akka.Configuration;
 namespace Eos.Host;
 
 /// <summary>
-/// Reads a file of settings as people and their editors write it. The engine's parser gets it with includes and
-/// variables of the environment filled in, and only if its quotes and brackets are in order: it would take an open
-/// brace for closed, and curly quotes for a part of the value.
+/// Preprocesses and parses a hand-written configuration file. Expands includes and environment variables, and validates
+/// quotes and brackets, because Akka.NET's HOCON parser silently accepts an unclosed brace and treats curly quotes as
+/// part of a value.
 /// </summary>
 internal sealed partial class SettingsFile
 {
@@ -22,7 +22,7 @@ internal sealed partial class SettingsFile
     private readonly Stack<(char Bracket, int At)> _open = [];
     private int _at;
 
-    /// <summary>Where in the output the key began that is being read.</summary>
+    /// <summary>The offset in the output at which the current key starts.</summary>
     private int _field;
 
     private SettingsFile(string path, int depth, Func<string, string?> variable)
@@ -33,8 +33,8 @@ internal sealed partial class SettingsFile
         _text = Decode(path).Replace("\r\n", "\n").Replace('\r', '\n');
     }
 
-    /// <param name="variable">Gives a variable of the environment; null: it is not set.</param>
-    /// <exception cref="ConfigurationException">It names the file and, where that is known, the line.</exception>
+    /// <param name="variable">Returns an environment variable, or null if it is not set.</param>
+    /// <exception cref="ConfigurationException">The message has the file and, if known, the line.</exception>
     public static Config Read(string path, Func<string, string?> variable)
     {
         var text = new SettingsFile(path, 0, variable).Expand();
@@ -42,7 +42,7 @@ internal sealed partial class SettingsFile
         {
             return ConfigurationFactory.ParseString(text);
         }
-        catch (Exception e) // the parser has no one kind of error
+        catch (Exception e) // The parser throws various exception types.
         {
             var hint = e.Message.Contains("substitution", StringComparison.OrdinalIgnoreCase)
                 ? "; it is neither a variable of the environment nor a key of the file"
@@ -51,11 +51,11 @@ internal sealed partial class SettingsFile
         }
     }
 
-    /// <summary>Text as a value of HOCON.</summary>
+    /// <summary>Quotes and escapes text as a HOCON string.</summary>
     public static string Quote(string text) =>
         $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n").Replace("\r", "\\r")}\"";
 
-    /// <summary>UTF-8 or, with a mark, UTF-16; what is neither was saved in a Western code page.</summary>
+    /// <summary>Reads a file as UTF-8, or as UTF-16 if it has a byte order mark. Falls back to Latin-1.</summary>
     private static string Decode(string path)
     {
         try
@@ -103,7 +103,7 @@ internal sealed partial class SettingsFile
     {
         if (next is '=' or ':' && NoValue().IsMatch(_text, _at + 1))
             throw Mistake($"{Field} has no value: write \"\" for an empty one", _at);
-        // The parser loses what follows a block and a comma.
+        // Replace the comma, because the parser drops whatever follows a block and a comma.
         if (next == ',' && !(_open.TryPeek(out var around) && around.Bracket == '['))
             next = '\n';
         if (next is '{' or '[')
@@ -133,7 +133,7 @@ internal sealed partial class SettingsFile
         _at += quoted.Length;
     }
 
-    /// <summary>What is no variable of the environment may be a key of the file, which the parser knows.</summary>
+    /// <summary>Expands an environment variable. Other names may be keys, which the parser resolves.</summary>
     private void Substitute()
     {
         var found = Substitution().Match(_text, _at);

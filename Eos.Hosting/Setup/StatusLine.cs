@@ -1,17 +1,17 @@
 namespace Eos.Host;
 
-/// <summary>What a node has last written into `node.status`: its name, then words of key=value.</summary>
+/// <summary>The last status that a node wrote to <c>node.status</c>: its name, then key=value pairs.</summary>
 internal sealed record StatusLine(string Text)
 {
     public const string FileName = "node.status";
 
-    /// <summary>Null: it has no such key.</summary>
+    /// <summary>The value of a key, or null if the key is absent.</summary>
     public string? this[string key] =>
         Text.Split(' ')
             .FirstOrDefault(text => text.StartsWith($"{key}=", StringComparison.Ordinal))
             ?[(key.Length + 1)..];
 
-    /// <summary>Null: there is no such file.</summary>
+    /// <summary>Reads the status file. Returns null if it is missing, empty or unreadable.</summary>
     public static StatusLine? Read(string data, string file = FileName)
     {
         try
@@ -27,7 +27,7 @@ internal sealed record StatusLine(string Text)
         }
     }
 
-    /// <summary>The port of an address in it; null: there is none.</summary>
+    /// <summary>Returns the port of the address under a key, or null if there is none.</summary>
     public int? PortOf(string key) =>
         this[key] is { } place && int.TryParse(place.AsSpan(place.LastIndexOf(':') + 1), out var port) ? port : null;
 }

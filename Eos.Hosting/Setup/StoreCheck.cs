@@ -4,14 +4,14 @@ using Eos.Kernel;
 
 namespace Eos.Host;
 
-/// <summary>What nodes in a process of their own and embedded nodes both ask of their metadata store.</summary>
+/// <summary>Startup checks of the metadata store that standalone and embedded nodes share.</summary>
 internal static class StoreCheck
 {
-    /// <summary>Those of the folders that have a label. One that can't be read is its filesystem's concern.</summary>
+    /// <summary>Returns the folders that have a disk label. Read errors are left to the disk's filesystem.</summary>
     public static List<string> Labelled(IEnumerable<string> disks) =>
         [.. disks.Where(path => LabelOf(path) is not null)];
 
-    /// <summary>Null: the folder has no complete label, or can't be read.</summary>
+    /// <summary>Returns a folder's disk label, or null if the label is incomplete or unreadable.</summary>
     public static (FsId Id, string Uuid)? LabelOf(string path)
     {
         try
@@ -24,7 +24,7 @@ internal static class StoreCheck
         }
     }
 
-    /// <summary>Whether there are labelled disks, and all of them belong to another store.</summary>
+    /// <summary>Checks whether there are labelled disks and all of them belong to another store.</summary>
     public static async Task<bool> AreForeignAsync(StoreRows rows, IEnumerable<string> disks)
     {
         var store = await rows.ReadAsync(StoreId.Row);
@@ -40,7 +40,7 @@ internal static class StoreCheck
         return areForeign;
     }
 
-    /// <summary>Repeats a question for as long as the store does not answer.</summary>
+    /// <summary>Retries a query until the store responds.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
     {
         while (true)

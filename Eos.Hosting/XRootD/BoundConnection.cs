@@ -1,11 +1,11 @@
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// A further connection of a session. It carries no requests, only bytes of files: answers to reads, and the bytes of
-/// writes whose requests come by the first connection.
+/// An additional connection bound to an XRootD session. It carries only file data: read responses, and the payloads of
+/// write requests that arrive on the main connection.
 /// </summary>
-/// <param name="timeout">How long the bytes of a write may be late.</param>
-/// <param name="closed">Is cancelled when the connection ends.</param>
+/// <param name="timeout">The max time to wait for the payload of a write.</param>
+/// <param name="closed">Canceled when the connection closes.</param>
 internal sealed class BoundConnection(
     FrameReader reader,
     ResponseWriter writer,
@@ -18,7 +18,7 @@ internal sealed class BoundConnection(
 
     public ResponseWriter Writer => writer;
 
-    /// <summary>Offers what arrives to <see cref="ReadAsync"/>, until the client closes the connection.</summary>
+    /// <summary>Hands incoming data to <see cref="ReadAsync"/> until the client closes the connection.</summary>
     public async Task RunAsync()
     {
         while (await reader.WaitForBytesAsync())
@@ -28,8 +28,8 @@ internal sealed class BoundConnection(
         }
     }
 
-    /// <summary>Lends the reader for the bytes of one write.</summary>
-    /// <exception cref="InvalidDataException">They do not come.</exception>
+    /// <summary>Calls <c>read</c> with exclusive use of the reader, to receive the payload of one write.</summary>
+    /// <exception cref="InvalidDataException">The payload does not arrive.</exception>
     public async Task<T> ReadAsync<T>(Func<FrameReader, Task<T>> read, CancellationToken cancel)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(closed, cancel);

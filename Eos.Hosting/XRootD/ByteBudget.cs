@@ -1,11 +1,11 @@
 namespace Eos.Host.XRootD;
 
-/// <summary>Memory that the files of one client may take together. Safe for concurrent use.</summary>
+/// <summary>Limits the total memory that one client's files may use. This class is thread-safe.</summary>
 internal sealed class ByteBudget(long max)
 {
     private long _taken;
 
-    /// <summary>False: there is not as much left, and nothing is taken.</summary>
+    /// <summary>Tries to reserve the bytes. Returns false, reserving nothing, if too few are left.</summary>
     public bool TryTake(int bytes)
     {
         if (Interlocked.Add(ref _taken, bytes) <= max)

@@ -3,16 +3,16 @@ using System.Buffers;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Reads requests from a connection. Whatever does not follow the protocol, is too long, or comes too slowly ends the
-/// connection. Not thread-safe.
+/// Reads XRootD requests from a connection. A malformed, oversized or stalled request ends the connection. This class
+/// is not thread-safe.
 /// </summary>
-/// <param name="timeout">How long a request that has begun may bring no byte.</param>
+/// <param name="timeout">The max time to wait for more bytes of a partly received request.</param>
 internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationToken cancel) : IDisposable
 {
-    /// <summary>The largest payload is a list of attributes: 16 values of 64 KiB, and their names.</summary>
+    /// <summary>The max payload size, which fits the largest attribute list: 16 values of 64 KiB plus names.</summary>
     private const int MaxPayload = (16 * (64 << 10)) + (16 << 10);
 
-    /// <summary>Small requests take one system call. Bytes of files go past it, to where they are needed.</summary>
+    /// <summary>The read buffer, so that a small request takes one system call. Large file data bypasses it.</summary>
     private readonly byte[] _buffer = new byte[8 << 10];
     private ReadOnlyMemory<byte> _unread;
     private Stream _source = source;
@@ -20,13 +20,13 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
 
     public void Dispose() => _deadline.Dispose();
 
-    /// <summary>Goes on with what TLS makes of the same connection.</summary>
-    /// <exception cref="InvalidDataException">Bytes came before, which must not count as protected.</exception>
+    /// <summary>Switches to the TLS stream of the same connection.</summary>
+    /// <exception cref="InvalidDataException">Unread plaintext remains, and must not be trusted.</exception>
     public void Continue(Stream secure) =>
         _source = _unread.IsEmpty ? secure : throw new InvalidDataException("bytes before the handshake of TLS");
 
-    /// <summary>The next request; null: the client has closed the connection.</summary>
-    /// <exception cref="InvalidDataException">It breaks off, or its length is none.</exception>
+    /// <summary>Reads the next request. Returns null if the client has closed the connection.</summary>
+    /// <exception cref="InvalidDataException">The request is truncated, or its length is invalid.</exception>
     public async ValueTask<Request?> ReadAsync()
     {
         var head = new byte[Request.HeadLength];
@@ -46,7 +46,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
         return request with { Payload = payload };
     }
 
-    /// <summary>Waits until there is something to read; false: the client has closed the connection.</summary>
+    /// <summary>Waits until data is available. Returns false if the client has closed the connection.</summary>
     public async ValueTask<bool> WaitForBytesAsync()
     {
         if (_unread.IsEmpty)
@@ -54,15 +54,15 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
         return !_unread.IsEmpty;
     }
 
-    /// <summary>Reads all of these bytes.</summary>
-    /// <exception cref="InvalidDataException">The client has closed the connection before.</exception>
+    /// <summary>Fills the buffer completely.</summary>
+    /// <exception cref="InvalidDataException">The client closed the connection first.</exception>
     public async ValueTask ReadBytesAsync(Memory<byte> into)
     {
         if (into.Length > 0 && !await FillAsync(into, timeout))
             throw new InvalidDataException("the connection breaks off within a request");
     }
 
-    /// <summary>Reads as many bytes without keeping them.</summary>
+    /// <summary>Reads and discards a number of bytes.</summary>
     public async ValueTask SkipAsync(long count)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(64 << 10);
@@ -77,10 +77,10 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
         }
     }
 
-    /// <summary>Requests whose payload is contents of files, which is not kept in memory.</summary>
+    /// <summary>Checks whether a request's payload is file data, which is streamed instead of buffered.</summary>
     public static bool BringsBytes(RequestCode code) => code is RequestCode.Write or RequestCode.PageWrite;
 
-    /// <summary>False: the connection was closed before the first byte.</summary>
+    /// <summary>Fills the buffer. Returns false if the connection was closed before the first byte.</summary>
     private async ValueTask<bool> FillAsync(Memory<byte> into, TimeSpan untilFirst)
     {
         var filled = 0;
@@ -98,7 +98,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
             var isLarge = into.Length - filled >= _buffer.Length;
             _deadline.CancelAfter(filled == 0 ? untilFirst : timeout);
             var read = await _source.ReadAsync(isLarge ? into[filled..] : _buffer, _deadline.Token);
-            _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // time that the server takes is not the client's
+            _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // Server processing time must not time out the client.
             if (read == 0)
                 return filled == 0
                     ? false

@@ -1,20 +1,20 @@
 namespace Eos.Host.XRootD;
 
-/// <summary>What a port does for one session: names, or contents of files.</summary>
+/// <summary>Handles one session's requests at an XRootD port, for the namespace or for file contents.</summary>
 internal interface IRootRequests : IAsyncDisposable
 {
-    /// <summary>The connection is in use, however long it is silent.</summary>
+    /// <summary>Whether the session has open files, in which case its connection never counts as idle.</summary>
     bool HasOpenFiles => false;
 
-    /// <summary>Answers a request; null: it has been answered in parts.</summary>
+    /// <summary>Handles a request. Returns the reply, or null if it has already been sent in parts.</summary>
     Task<Reply?> AnswerAsync(Request request, CancellationToken cancel);
 
     /// <summary>
-    /// Answers a request that is followed by bytes of files. They are read before this returns; the answer may come
-    /// later.
+    /// Handles a request that is followed by file data. The outer task completes when the data has been read, and the
+    /// inner task when the reply is ready.
     /// </summary>
     Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel);
 
-    /// <summary>Whether the request begins with work of a disk, which blocks its thread.</summary>
+    /// <summary>Checks whether handling the request starts with disk I/O that blocks the thread.</summary>
     bool Blocks(Request request) => false;
 }

@@ -1,35 +1,35 @@
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// What the port for names puts behind the address that it sends a client to, beside the capability. The client brings
-/// it there, and back when it is refused.
+/// The query keys that the namespace port adds to a redirect, besides the capability. The client sends them to the data
+/// port, and back to the namespace port if it is rejected there.
 /// </summary>
 internal static class RedirectKeys
 {
-    /// <summary>Host and port for names, as this client reaches them.</summary>
+    /// <summary>The host and port at which the client reaches the namespace port.</summary>
     public const string Manager = "mgm.at";
 
-    /// <summary>The filesystem that the client is sent to.</summary>
+    /// <summary>The filesystem to which the client is redirected.</summary>
     public const string Filesystem = "mgm.fs";
 
-    /// <summary>Filesystems that have refused it before, by comma.</summary>
+    /// <summary>A comma-separated list of the filesystems that have already rejected the client.</summary>
     public const string Refused = "mgm.refused";
 
-    /// <summary>Which of <see cref="OpenOptions.FirstOnly"/> a writer has given.</summary>
+    /// <summary>The <see cref="OpenOptions.FirstOnly"/> flags of a writer's original open.</summary>
     public const string Purpose = "mgm.for";
 
-    /// <summary>The file of an upload that begins again. It may have been stored: then it is replaced.</summary>
+    /// <summary>The file id of a restarted upload. If that file was already stored, it is replaced.</summary>
     public const string File = "mgm.file";
 
     /// <summary>The version that a reader has opened; see <see cref="PinnedReads"/>.</summary>
     public const string Version = "mgm.version";
 
-    /// <summary>Names the answer that waits for a reader whose version is pinned.</summary>
+    /// <summary>The id of the cached gateway response for a reader whose version is pinned.</summary>
     public const string Hop = "mgm.hop";
 
-    /// <summary>The reader has no byte yet: any version will do.</summary>
+    /// <summary>Indicates that the reader has not read any data yet, so any version is acceptable.</summary>
     public const string FirstOpen = "mgm.first";
 
-    /// <summary>XRootD's own: hosts that the client has tried. They have no ports, and say nothing of disks.</summary>
+    /// <summary>XRootD's list of hosts that the client has tried. It identifies neither ports nor disks.</summary>
     public const string Tried = "tried";
 }

@@ -1,8 +1,8 @@
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Answers all requests of a connection that is one too many. The login itself succeeds: clients show no text of a
-/// refused login, and would try again with a weaker credential.
+/// Rejects all requests on a connection that exceeds the connection limit. The login succeeds, because clients do not
+/// show the message of a failed login and would retry with weaker credentials.
 /// </summary>
 internal sealed class RefusedRequests(string reason) : IRootRequests
 {

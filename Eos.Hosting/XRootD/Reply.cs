@@ -14,21 +14,21 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
 
     public static Reply Ok(ReadOnlyMemory<byte> body) => new(ResponseStatus.Ok, body);
 
-    /// <summary>Text that ends with a NUL, as clients expect it of most answers.</summary>
+    /// <summary>Creates a NUL-terminated text response, the format that clients expect for most requests.</summary>
     public static Reply Text(string text) => Ok(Encoding.UTF8.GetBytes(text + "\0"));
 
     public static Reply Error(RootError number, string text) => Error(number, text, RootErrors.MessageOf(number));
 
     public static Reply Error(Errno why, string text) => Error(RootErrors.NumberOf(why), text, why.Text());
 
-    /// <summary>The client is to ask the same again after so many seconds.</summary>
+    /// <summary>Creates a response that makes the client retry the request after a delay.</summary>
     public static Reply Wait(int seconds, string text) => new(ResponseStatus.Wait, NumberAndText(seconds, text + "\0"));
 
-    /// <param name="query">Is put over the query of the request; its values travel as they are.</param>
+    /// <param name="query">Keys that override those of the request's query. Values are not escaped.</param>
     public static Reply Redirect(string host, int port, string query = "") =>
         new(ResponseStatus.Redirect, NumberAndText(port, query.Length > 0 ? $"{host}?{query}" : host));
 
-    /// <param name="stat">What is known of the file, for clients that ask for it.</param>
+    /// <param name="stat">The file status, or null if the client did not request it.</param>
     public static Reply Opened(uint handle, string? stat)
     {
         const int compressionLength = 8;
@@ -38,18 +38,18 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
         return Ok((byte[])[.. body, .. described]);
     }
 
-    /// <summary>The answer comes later, by <see cref="AsAttention"/>, within so many seconds.</summary>
+    /// <summary>Announces a delayed response (see <see cref="AsAttention"/>) within the given time.</summary>
     public static Reply WaitForAnswer(int seconds) =>
         new(ResponseStatus.WaitResponse, NumberAndText(seconds, "in progress\0"));
 
-    /// <summary>The same redirect, which has a query, with one more key.</summary>
+    /// <summary>Returns this redirect with an additional query key. The redirect must already have a query.</summary>
     public Reply WithKey(string key, string value) =>
         this with
         {
             Body = (byte[])[.. Body.Span, .. Encoding.UTF8.GetBytes($"&{key}={value}")],
         };
 
-    /// <summary>The same as the delayed answer to a request on that stream.</summary>
+    /// <summary>Wraps this response as the delayed response to the request with the given stream id.</summary>
     public Reply AsAttention(ushort stream)
     {
         const int delayedAnswer = 5008;
@@ -62,7 +62,7 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
     }
 
     /// <summary>
-    /// Several errnos share one number, so programs look for the C library's words. XRootD writes them in lower case.
+    /// Creates an error with the lower-case strerror text, as XRootD does. Errnos share numbers, so programs match it.
     /// </summary>
     private static Reply Error(RootError number, string text, string line)
     {

@@ -13,18 +13,18 @@ internal sealed record Request(ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> P
 
     private static readonly UTF8Encoding StrictText = new(false, throwOnInvalidBytes: true);
 
-    /// <summary>The client's number for the answer.</summary>
+    /// <summary>The stream id, which the client uses to match the response.</summary>
     public ushort Stream => UInt16(0);
 
     public RequestCode Code => (RequestCode)UInt16(2);
 
     public uint Handle => BinaryPrimitives.ReadUInt32BigEndian(Head.Span[4..]);
 
-    /// <summary>Bytes behind the head.</summary>
+    /// <summary>The number of bytes that follow the header.</summary>
     public int PayloadLength => Int32(20);
 
-    /// <summary>The payload as text, without the NUL that some clients put at its end.</summary>
-    /// <exception cref="EosException">EINVAL: it is not UTF-8, or has a NUL within.</exception>
+    /// <summary>The payload as text, without the trailing NUL that some clients send.</summary>
+    /// <exception cref="EosException">The payload is not UTF-8 or has an embedded NUL (EINVAL).</exception>
     public string Text => TextOf(Payload.Span);
 
     public byte Byte(int at) => Head.Span[at];

@@ -36,7 +36,7 @@ internal enum RequestCode : ushort
     WriteVector = 3031,
 }
 
-/// <summary>How an answer is to be understood.</summary>
+/// <summary>Specifies the status code of an XRootD response.</summary>
 internal enum ResponseStatus : ushort
 {
     Ok = 0,
@@ -50,7 +50,7 @@ internal enum ResponseStatus : ushort
     Status = 4007,
 }
 
-/// <summary>How a file is to be opened.</summary>
+/// <summary>Specifies the option flags of an XRootD open request.</summary>
 [Flags]
 internal enum OpenOptions : ushort
 {
@@ -60,22 +60,22 @@ internal enum OpenOptions : ushort
     Read = 0x10,
     Update = 0x20,
 
-    /// <summary>XRootD's library sets it on every open, and its server then makes parents too.</summary>
+    /// <summary>Set on every open by the XRootD library. XRootD servers then also create parent directories.</summary>
     Async = 0x40,
     MakeParents = 0x100,
     Append = 0x200,
     ReturnStat = 0x400,
 
-    /// <summary>"Persist on successful close": a writer that dies leaves nothing.</summary>
+    /// <summary>Persist on successful close: the file is discarded if the writer fails.</summary>
     Posc = 0x1000,
     WriteOnly = 0x8000,
 
-    /// <summary>Any of these is for writing: some clients give only one of them.</summary>
+    /// <summary>The flags that each imply write access. Some clients set only one of them.</summary>
     Writing = Delete | New | Update | Append | WriteOnly,
 
-    /// <summary>The bytes that are there do not count.</summary>
+    /// <summary>The flags with which a write starts from an empty file.</summary>
     Fresh = Delete | New,
 
-    /// <summary>Clients leave these out when they open a file again after their connection has broken.</summary>
+    /// <summary>The flags that clients omit when they reopen a file after a connection failure.</summary>
     FirstOnly = Fresh | ReturnStat,
 }

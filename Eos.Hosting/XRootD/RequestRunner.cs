@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Runs the work of a request and sends its answer, at once or after announcing it.</summary>
-/// <param name="blocks">Whether the work of a request may block its thread.</param>
+/// <summary>Runs a request handler and sends its response, either directly or as a delayed response.</summary>
+/// <param name="blocks">Checks whether handling a request may block the thread.</param>
 internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
 {
     private const int LateAnswerSeconds = 1800;
@@ -15,8 +15,8 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
 
     /// <summary>
-    /// A client that hears nothing for a minute connects again and repeats its request, which would then happen twice.
-    /// So an answer that takes long is announced.
+    /// Runs a handler and announces a delayed response if it is slow. A client that receives nothing for a minute
+    /// reconnects and resends its request, which would then run twice.
     /// </summary>
     public async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
     {
@@ -34,13 +34,13 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
             await writer.SendAsync(0, late.AsAttention(request.Stream));
     }
 
-    /// <summary>Does the work, and turns its refusal or fault into an answer.</summary>
+    /// <summary>Runs a handler and converts its exceptions to error or redirect responses.</summary>
     public async Task<Reply?> ExplainAsync(Request request, Func<Task<Reply?>> work)
     {
         using var span = Traces.AreCollected ? Traces.BeginRequest($"root {request.Code}") : null;
         try
         {
-            // Disks and logins block their thread, and the client may have to be told.
+            // Disk I/O and logins block, so yield to let the caller announce a delayed response.
             if (blocks(request))
                 await Task.Yield();
             return await work();
@@ -64,7 +64,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         }
     }
 
-    /// <summary>These send their answer in parts, or are asked again without harm.</summary>
+    /// <summary>Checks whether a request has a chunked response or can be resent safely.</summary>
     private static bool IsAnsweredInParts(RequestCode code) =>
         code is RequestCode.Read or RequestCode.PageRead or RequestCode.ReadVector or RequestCode.List;
 }

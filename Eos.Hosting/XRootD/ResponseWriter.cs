@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Writes answers to a connection, one whole frame after the other. Safe for concurrent use.</summary>
+/// <summary>Writes complete response frames to a connection. This class is thread-safe.</summary>
 internal sealed class ResponseWriter(Stream to, CancellationToken cancel)
 {
     public const int HeadLength = 8;
@@ -28,7 +28,7 @@ internal sealed class ResponseWriter(Stream to, CancellationToken cancel)
         return SendAndReturnAsync(frame);
     }
 
-    /// <summary>Some pages of a file, each behind its checksum.</summary>
+    /// <summary>Sends pages of a file, each preceded by its checksum.</summary>
     public Task SendPagesAsync(ushort stream, long offset, ReadOnlyMemory<byte> bytes, bool isLast)
     {
         var type = isLast ? StatusType.Final : StatusType.Partial;
@@ -39,7 +39,7 @@ internal sealed class ResponseWriter(Stream to, CancellationToken cancel)
         return SendAndReturnAsync(frame);
     }
 
-    /// <summary>Head and body in memory of the pool, with room for the data behind them.</summary>
+    /// <summary>Writes the header and body to a pooled buffer that has space for the trailing data.</summary>
     private static ArraySegment<byte> BeginFrame(ushort stream, Reply reply, int dataLength, out Span<byte> data)
     {
         var start = HeadLength + reply.Body.Length;

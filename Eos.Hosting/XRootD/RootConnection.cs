@@ -12,18 +12,18 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// One connection: the handshake, the login, and then requests, of which several run at once. What does not follow the
-/// protocol ends this connection and nothing else.
+/// Serves one XRootD connection: the handshake, the login, and then concurrent requests. A protocol violation closes
+/// only this connection.
 /// </summary>
 internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBudget.Lease lease)
 {
-    /// <summary>5.1.1: the first version whose clients move pages with checksums.</summary>
+    /// <summary>Protocol version 5.1.1, the first in which clients transfer pages with checksums.</summary>
     public const int Version = 0x511;
 
     private const int MaxConcurrent = 16;
     private const int HandshakeLength = 20;
-    private const int DataServerFlags = 0x00200001; // a data server, with pgread and pgwrite
-    private const int ManagerFlags = 0x00200102; // a manager of managers (see PinnedReads), with both too
+    private const int DataServerFlags = 0x00200001; // Data server; supports pgread and pgwrite.
+    private const int ManagerFlags = 0x00200102; // Meta manager (see PinnedReads), with pgread and pgwrite.
     private const int HasTls = unchecked((int)0x80000000);
     private const int TlsFollows = 0x40000000;
 
@@ -39,10 +39,10 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
 
     private RequestRunner Runner => field ??= new RequestRunner(port, request => _requests?.Blocks(request) != false);
 
-    /// <summary>Ends the connection and what runs for it.</summary>
+    /// <summary>Closes the connection and cancels its requests.</summary>
     public void Abort() => _ = _closed.CancelAsync();
 
-    /// <param name="stopping">No further request is read; those that run are answered.</param>
+    /// <param name="stopping">Stops the reading of requests. Running requests still complete.</param>
     public async Task RunAsync(CancellationToken stopping)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token, stopping);
@@ -78,10 +78,10 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         }
     }
 
-    /// <summary>The port for names moves only the bytes of small files.</summary>
+    /// <summary>Checks whether a request is quick. The namespace port transfers only small files.</summary>
     private bool IsShort(Request request) => _requests is not null && (port.IsManager || !_requests.Blocks(request));
 
-    /// <param name="idle">Runs while no request comes.</param>
+    /// <param name="idle">The timer that runs while the connection waits for a request.</param>
     private async ValueTask<Request?> NextAsync(FrameReader reader, Timer idle)
     {
         idle.Change(port.Settings.IdleTimeout, port.Settings.IdleTimeout);
@@ -90,7 +90,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         return request;
     }
 
-    /// <summary>An open file lives as long as its client does.</summary>
+    /// <summary>Aborts an idle connection unless its client has open files.</summary>
     private void AbortUnlessInUse()
     {
         if (_requests?.HasOpenFiles != true)
@@ -106,7 +106,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         await writer.SendAsync(0, VersionAnd(port.IsManager ? 0 : 1));
     }
 
-    /// <summary>What every client begins with: 0, 0, 0, 4, 2012.</summary>
+    /// <summary>The initial handshake of every client: the integers 0, 0, 0, 4 and 2012.</summary>
     internal static ReadOnlySpan<byte> Handshake => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 7, 0xdc];
 
     private async Task TakeAsync(
@@ -129,7 +129,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         }
         if (_requests is not { } requests)
         {
-            // what follows may be bytes of a file: the connection can't go on
+            // File data may follow the request, so the connection must be closed.
             await writer.SendAsync(request.Stream, Reply.Error(RootError.InvalidRequest, "log in first"));
             throw new InvalidDataException($"{request.Code} before the login");
         }
@@ -147,7 +147,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         _ = AnswerAndLeaveAsync(request, writer, () => requests.AnswerAsync(request, _closed.Token));
     }
 
-    /// <param name="taken">Is completed when the next request can be read.</param>
+    /// <param name="taken">Completes when the next request can be read.</param>
     private static async Task<Reply?> ReceiveAsync(
         Request request,
         Func<Task<Task<Reply>>> receive,
@@ -161,7 +161,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         }
         catch (Exception e)
         {
-            // nobody knows where the next request begins
+            // The start of the next request is now unknown, so the connection must be closed.
             taken.SetException(new InvalidDataException($"the bytes of {request.Code} were not taken: {e.Message}", e));
             throw;
         }
@@ -169,7 +169,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         return await answer;
     }
 
-    /// <summary>Says what this port can do. Clients of `roots://` go on by TLS.</summary>
+    /// <summary>Replies with the capabilities of this port, and switches <c>roots://</c> clients to TLS.</summary>
     private async Task AgreeAsync(Request request, FrameReader reader, ResponseWriter writer, CancellationToken cancel)
     {
         const int ableTls = 2,
@@ -222,7 +222,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
                 or RequestCode.Set
                 or RequestCode.Signature;
 
-    /// <summary>Null: there is no answer.</summary>
+    /// <summary>Handles a connection-level request. Returns null if the request has no response.</summary>
     private async Task<Reply?> AnswerForConnectionAsync(
         Request request,
         FrameReader reader,
@@ -245,7 +245,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
                     await before.EndAsync();
                 return Reply.Done;
             case RequestCode.Signature:
-                return null; // signs the next request; TLS is what protects requests here
+                return null; // Request signatures are ignored; TLS protects requests instead.
             default:
                 return Reply.Done;
         }
@@ -259,7 +259,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         _session.Ending.Register(Abort);
         var told = RootPath.ParseQuery(Encoding.UTF8.GetString(request.Payload.Span));
         _session.App = told.GetValueOrDefault("xrd.appname", "");
-        _session.ReopensFiles = told.ContainsKey("xrd.rn"); // the library's release
+        _session.ReopensFiles = told.ContainsKey("xrd.rn"); // The release of the XRootD library.
         _session.ChecksumKeys = OpenedPaths.KeysOfLogin(told);
         var user = Encoding.ASCII.GetString(request.Head.Span.Slice(8, 8)).TrimEnd('\0');
         _session.Process = $"{user}.{request.Int32(4)}";
@@ -268,7 +268,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             _requests = Serve(_session);
             return Reply.Ok(_session.Id.ToByteArray());
         }
-        // clients take the first way that they can go, and after an error the next
+        // Clients use the first method that they support, and try the next one after an error.
         _login = new ClientLogin(_client, _secure is not null);
         var ways = authentications.Offer(_login.IsSecure);
         byte[] answer = [.. _session.Id.ToByteArray(), .. Encoding.ASCII.GetBytes(ways)];
@@ -295,7 +295,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         }
     }
 
-    /// <summary>From here on the connection counts for the user who has logged in.</summary>
+    /// <summary>Charges the connection to the logged-in user and returns its request handler.</summary>
     private IRootRequests Serve(RootSession session)
     {
         lease.MoveTo(session.Client);
@@ -305,7 +305,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         return new RefusedRequests(refusal);
     }
 
-    /// <summary>This connection becomes a further one of another's session.</summary>
+    /// <summary>Binds this connection to an existing session as an additional data stream.</summary>
     private Reply Bind(Request request, BoundConnection bound, CancellationToken end)
     {
         if (lease.Refusal is { } refusal)
@@ -330,7 +330,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         return Reply.Ok(body);
     }
 
-    /// <summary>Waits for what still runs, and lets go of what the session has open.</summary>
+    /// <summary>Waits for running requests and releases the session's resources.</summary>
     private async Task CloseAsync(CancellationTokenSource end)
     {
         await end.CancelAsync();

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>The protocol's own error numbers.</summary>
+/// <summary>Specifies the error numbers of the XRootD protocol.</summary>
 internal enum RootError
 {
     ArgumentInvalid = 3000,
@@ -34,7 +34,7 @@ internal enum RootError
     TimedOut = 3034,
 }
 
-/// <summary>Turns errnos into the protocol's errors, as XRootD's own servers do.</summary>
+/// <summary>Maps between errnos and XRootD errors in the same way as XRootD servers.</summary>
 internal static class RootErrors
 {
     public static RootError NumberOf(Errno why) =>
@@ -44,7 +44,7 @@ internal static class RootErrors
             Errno.NoEntry => RootError.NotFound,
             Errno.InputOutput => RootError.InputOutput,
             Errno.OutOfMemory => RootError.NoMemory,
-            // clients that are told "exists" may remove the name and try again: it is said of names only
+            // After this error a client may remove the name and retry, so use it only for name conflicts.
             Errno.Exists or Errno.NotEmpty => RootError.Exists,
             Errno.IsADirectory => RootError.IsDirectory,
             Errno.Invalid or Errno.FileTooLarge => RootError.ArgumentInvalid,
@@ -59,7 +59,7 @@ internal static class RootErrors
             _ => RootError.Filesystem,
         };
 
-    /// <summary>What clients make of a number; null: it stands for many errnos, or for none of Eos.</summary>
+    /// <summary>Returns the errno that clients derive from an error, or null if there is no single match.</summary>
     public static Errno? ErrnoOf(RootError number) =>
         number switch
         {
@@ -81,7 +81,7 @@ internal static class RootErrors
             _ => null,
         };
 
-    /// <summary>The C library's text for a number; empty: it has none that would help.</summary>
+    /// <summary>Returns the strerror text for an error, or an empty string if none applies.</summary>
     public static string MessageOf(RootError number) =>
         number == RootError.FileNotOpen ? "Bad file descriptor" : ErrnoOf(number)?.Text() ?? "";
 }

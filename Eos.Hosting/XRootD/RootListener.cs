@@ -6,12 +6,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Serves a connection, and aborts it when its client takes nothing of what is sent.</summary>
+/// <summary>Serves a connection and aborts it if the client stops reading.</summary>
 internal delegate Task WatchConnection(Socket socket, Action abort, Func<Task> serve);
 
 /// <summary>
-/// Accepts the connections of a port. They use their sockets directly: a web server's pipes cost a copy and a change
-/// of thread in each direction.
+/// Accepts XRootD connections on a port. It uses sockets directly, because a web server's pipes add a copy and a thread
+/// switch in each direction.
 /// </summary>
 internal sealed class RootListener
 {
@@ -34,7 +34,7 @@ internal sealed class RootListener
 
     public int Port { get; }
 
-    /// <summary>Closes the port. Requests that run are answered until the timeout ends.</summary>
+    /// <summary>Closes the port and lets running requests finish until the timeout expires.</summary>
     public async Task StopAsync(CancellationToken timeout)
     {
         await _stopping.CancelAsync();
@@ -55,7 +55,7 @@ internal sealed class RootListener
         }
         catch (OperationCanceledException)
         {
-            // the port is closed
+            // The listener is stopping.
         }
 
         void Warn(string text) => _port.Log.LogWarning("root://: connections are not accepted: {Text}", text);

@@ -7,19 +7,19 @@ using Eos.Scheduling;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// A path and what stands behind its `?`, as a client asks for it. Only `eos.encodepath` escapes anything. The query
-/// may have tokens: it is not for logs or error texts.
+/// The path and query of an XRootD request. Escaping applies only with <c>eos.encodepath</c>. The query may contain
+/// tokens, so it must not appear in logs or error messages.
 /// </summary>
 internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, string> Query)
 {
-    /// <summary>With this key in the query, paths are percent-encoded.</summary>
+    /// <summary>The query key that marks paths as percent-encoded.</summary>
     public const string EncodedKey = "eos.encodepath";
 
-    /// <summary>EOS's programs put this before a path that they have encoded.</summary>
+    /// <summary>The prefix that EOS's tools add to an encoded path.</summary>
     private const string EncodedMark = "/#curl#";
     private const int MaxBytes = 4096;
 
-    /// <summary>What a client says of the length of its file; empty: it does not know.</summary>
+    /// <summary>The file size that the client announced, or an empty string if it is unknown.</summary>
     public string AnnouncedLength => Value("oss.asize");
 
     /// <summary>The value of <see cref="RedirectKeys.Purpose"/>.</summary>
@@ -28,11 +28,11 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
             ? (OpenOptions)given & OpenOptions.FirstOnly
             : OpenOptions.None;
 
-    /// <summary>What EOS's own keys ask for, and what is said of bytes that come.</summary>
+    /// <summary>The query keys that are EOS request options or describe the uploaded data.</summary>
     public ImmutableSortedDictionary<string, string> Options =>
         Query.RemoveRange(Query.Keys.Where(key => !RequestOptions.IsKey(key)));
 
-    /// <exception cref="EosException">EINVAL: it does not begin with `/`. ENAMETOOLONG.</exception>
+    /// <exception cref="EosException">The path is relative (EINVAL) or too long (ENAMETOOLONG).</exception>
     public static RootPath Parse(string text)
     {
         var mark = text.IndexOf('?', StringComparison.Ordinal);
@@ -50,8 +50,8 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
         return new RootPath(Fold(isCommand ? path : query.GetValueOrDefault("eos.prefix") + path), query);
     }
 
-    /// <summary>The path that a percent-encoded one stands for.</summary>
-    /// <exception cref="EosException">EINVAL: it has a NUL.</exception>
+    /// <summary>Decodes a percent-encoded path.</summary>
+    /// <exception cref="EosException">The path contains a NUL (EINVAL).</exception>
     public static string Decode(string encoded)
     {
         var isMarked = encoded.StartsWith(EncodedMark, StringComparison.Ordinal);
@@ -61,10 +61,10 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
             : path;
     }
 
-    /// <summary>The value of a key; empty: it is not there.</summary>
+    /// <summary>Returns the value of a query key, or an empty string if the key is missing.</summary>
     public string Value(string key) => Query.GetValueOrDefault(key, "");
 
-    /// <summary>Keys and values of `a=b&amp;c=d`; of a key that comes twice, the last.</summary>
+    /// <summary>Parses a query such as <c>a=b&amp;c=d</c>. For a duplicate key, the last value wins.</summary>
     public static ImmutableSortedDictionary<string, string> ParseQuery(string text)
     {
         var pairs = GatewayProtocol.NoOptions.ToBuilder();
@@ -77,7 +77,7 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
         return pairs.ToImmutable();
     }
 
-    /// <summary>Clients put paths together with double slashes, and leave one at the end of directories.</summary>
+    /// <summary>Removes the duplicate and trailing slashes that clients leave in paths.</summary>
     private static string Fold(string path) =>
         "/" + string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries));
 }

@@ -9,11 +9,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>A port that speaks `root://`: its sessions, and what they have in common.</summary>
-/// <param name="isManager">It answers for names; else it has contents of files.</param>
-/// <param name="timeout">How long a request that has begun may bring no byte.</param>
-/// <param name="tls">What clients of `roots://` are shown; null: there is no TLS.</param>
-/// <param name="serve">What is done for a session.</param>
+/// <summary>Holds the sessions and shared settings of a <c>root://</c> port.</summary>
+/// <param name="isManager">True for the namespace port, false for the data port.</param>
+/// <param name="timeout">How long a partly received request may stall.</param>
+/// <param name="tls">Provides the TLS options for <c>roots://</c> clients; null if TLS is disabled.</param>
+/// <param name="serve">Creates the request handler for a session.</param>
 internal sealed class RootPort(
     RootSettings settings,
     bool isManager,
@@ -29,16 +29,16 @@ internal sealed class RootPort(
 
     public bool IsManager => isManager;
 
-    /// <summary>How clients log in; null: without any word, because capabilities say what they may do.</summary>
+    /// <summary>The authentication methods, or null if clients are authorized by capabilities alone.</summary>
     public Authentications? Authentications { get; init; }
 
     /// <inheritdoc cref="RootSession.Authorities"/>
     public SourceAuthorities Authorities { get; init; } = new("");
 
-    /// <summary>Nobody is served in the clear.</summary>
+    /// <summary>Whether unencrypted connections are rejected.</summary>
     public bool NeedsTls { get; init; }
 
-    /// <summary>What a client in the clear is told then.</summary>
+    /// <summary>The error message for a client that connects without the required TLS.</summary>
     public string WhyTlsLacks =>
         tls is null
             ? "this node moves contents by TLS only, and has no certificate for root:// (eos.http.ssl)"
@@ -75,15 +75,15 @@ internal sealed class RootPort(
     private static string AddressOf(IPEndPoint end) => CallerCredentials.HostOf(end.Address);
 }
 
-/// <summary>How a host and a port are written for clients.</summary>
+/// <summary>Formats and parses the host and port notation of XRootD clients.</summary>
 internal static class RootHost
 {
-    /// <summary>Addresses of IPv6 have colons, and stand in brackets.</summary>
+    /// <summary>Formats a host, enclosing an IPv6 address in brackets.</summary>
     public static string Write(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 
     public static string Write((string Host, int Port) place) => $"{Write(place.Host)}:{place.Port}";
 
-    /// <summary>Null: it is no host and port.</summary>
+    /// <summary>Parses <c>host:port</c>. Returns null if the text is invalid.</summary>
     public static (string Host, int Port)? Parse(string text)
     {
         var colon = text.LastIndexOf(':');

@@ -5,12 +5,12 @@ using Eos.Host.Authentication;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// One client that has logged in: who it says it is, and the connections that it has. Requests come by the first; the
-/// others only carry bytes of files.
+/// Holds the identity and connections of a logged-in client. Requests arrive on the first connection; additional
+/// connections carry only file data.
 /// </summary>
-/// <param name="id">16 bytes that nobody can guess: who knows them may end the session, or join it.</param>
+/// <param name="id">A secret 16-byte id. Anyone who has the id can end or join the session.</param>
 /// <param name="host">The client's address.</param>
-/// <param name="here">The address and port by which the client has reached this node.</param>
+/// <param name="here">The address and port at which the client reached this node.</param>
 internal sealed class RootSession(Guid id, string host, (string Host, int Port) here, ResponseWriter first)
 {
     private const int MaxStreams = 15;
@@ -25,46 +25,45 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
 
     public (string Host, int Port) Here => here;
 
-    /// <summary>This end of the first connection.</summary>
+    /// <summary>The local endpoint of the first connection.</summary>
     public required IPEndPoint LocalEnd { get; init; }
 
-    /// <summary>Who vouches for the sources of its third-party copies.</summary>
+    /// <summary>The certificate authorities that are trusted for the sources of third-party copies.</summary>
     public required SourceAuthorities Authorities { get; init; }
 
-    /// <summary>Who the client is, as its login says.</summary>
     public ClientIdentity Client { get; set; } = ClientIdentity.Nobody;
 
-    /// <summary>User and number of the client's process, as its login says: `ann.6754`.</summary>
+    /// <summary>The user and process id from the login, such as <c>ann.6754</c>.</summary>
     public string Process { get; set; } = "";
 
-    /// <summary>The program, as its login says.</summary>
+    /// <summary>The application name from the login.</summary>
     public string App { get; set; } = "";
 
-    /// <summary>The client is XRootD's library, which opens files again after a broken connection.</summary>
+    /// <summary>Whether the client is the XRootD library, which reopens files after a connection failure.</summary>
     public bool ReopensFiles { get; set; }
 
-    /// <summary>Where names are asked, as the client was sent from there; null: nobody has said.</summary>
+    /// <summary>The namespace port that redirected the client, or null if it is unknown.</summary>
     public (string Host, int Port)? Manager { get; set; }
 
-    /// <summary>Which files the client has opened at this port, and with which keys.</summary>
+    /// <summary>The paths that the client has opened on this port, with their query keys.</summary>
     public OpenedPaths Opened { get; } = new();
 
-    /// <summary>At the port for names: the keys that its login has brought from <see cref="Opened"/>.</summary>
+    /// <summary>The keys from <see cref="Opened"/> that the login carried to the namespace port.</summary>
     public string ChecksumKeys { get; set; } = "";
 
-    /// <summary>Is cancelled when the client has come back by a new connection.</summary>
+    /// <summary>A token that is canceled when the client has reconnected.</summary>
     public CancellationToken Ending => _ending.Token;
 
-    /// <summary>The connection by which bytes go; the first one if there is no such number.</summary>
+    /// <summary>Returns the writer of a bound connection, or of the first one if the number is unknown.</summary>
     public ResponseWriter Stream(byte number) => _streams.GetValueOrDefault(number)?.Writer ?? first;
 
-    /// <summary>The connection by which the bytes of a write come; null: the first one.</summary>
+    /// <summary>Returns the bound connection that carries a write's data, or null for the first connection.</summary>
     public BoundConnection? FindSourceOf(Request write) =>
         FrameReader.BringsBytes(write.Code) && write.PayloadLength > 0
             ? _streams.GetValueOrDefault(write.Byte(16))
             : null;
 
-    /// <summary>The number of a further connection; null: there are enough.</summary>
+    /// <summary>Adds a bound connection and returns its number, or null if the limit is reached.</summary>
     public byte? AddStream(BoundConnection stream)
     {
         for (byte number = 1; number <= MaxStreams; number++)
@@ -75,7 +74,7 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
 
     public void RemoveStream(byte number) => _streams.TryRemove(number, out _);
 
-    /// <summary>Ends the session; returns when nothing of it runs any more.</summary>
+    /// <summary>Ends the session and waits until all its requests have finished.</summary>
     public async Task EndAsync()
     {
         await _ending.CancelAsync();

@@ -6,14 +6,14 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Settings of `root://`: `eos.root`.</summary>
-/// <param name="Port">Port for names; 0: any free.</param>
-/// <param name="FstPort">Port for contents of files; 0: any free.</param>
-/// <param name="MaxConnections">Connections at one port at once.</param>
-/// <param name="MaxFiles">Files that one client may have open at once.</param>
-/// <param name="IdleTimeout">How long a connection may be without any request and open file.</param>
-/// <param name="AnnounceAfter">An answer that takes longer is announced as late.</param>
-/// <param name="ResumeTimeout">How long an upload waits for a client whose connection has broken.</param>
+/// <summary>The settings of the <c>root://</c> protocol, from <c>eos.root</c>.</summary>
+/// <param name="Port">The namespace port, or 0 for any free port.</param>
+/// <param name="FstPort">The data port, or 0 for any free port.</param>
+/// <param name="MaxConnections">The max number of concurrent connections per port.</param>
+/// <param name="MaxFiles">The max number of open files per client.</param>
+/// <param name="IdleTimeout">How long a connection without requests or open files stays open.</param>
+/// <param name="AnnounceAfter">The time after which a pending response is announced as delayed.</param>
+/// <param name="ResumeTimeout">How long an upload waits for a disconnected client to reconnect.</param>
 public sealed record RootSettings(
     int Port,
     int FstPort,
@@ -25,19 +25,19 @@ public sealed record RootSettings(
 )
 {
     /// <summary>
-    /// The name by which clients and other nodes reach this one: what certificates are for. Null: clients are told the
-    /// address that they have used.
+    /// The host name, matching the certificate, by which clients and other nodes reach this node. If null, clients are
+    /// given the address that they connected to.
     /// </summary>
     public string? Host { get; init; }
 
     public required AuthenticationSettings Authentication { get; init; }
 
-    /// <summary>The name that clients use for the ports for names of several nodes; empty: there is none.</summary>
+    /// <summary>A host name that the namespace ports of several nodes share, or an empty string.</summary>
     internal string Alias { get; init; } = "";
 
     private static readonly Lazy<RootSettings> Default = new(() => From(new Settings(Settings.Reference, "eos.root")));
 
-    /// <summary>Clients give a request up after 60 s without a word.</summary>
+    /// <summary>The upper limit for <c>announce-after</c>. Clients time out after 60 s without a response.</summary>
     private static readonly TimeSpan MaxAnnounceAfter = TimeSpan.FromSeconds(50);
 
     internal DefaultEndPoint PlaceOfNames(string bind) =>
@@ -46,7 +46,7 @@ public sealed record RootSettings(
     internal DefaultEndPoint PlaceOfFiles(string bind) =>
         new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Default.Value.FstPort);
 
-    /// <summary>Reads `eos.root`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <summary>Reads <c>eos.root</c>; throws <see cref="ConfigurationException"/> for an invalid value.</summary>
     public static RootSettings From(Settings s)
     {
         var settings = new RootSettings(

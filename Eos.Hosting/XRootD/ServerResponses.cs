@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>What a query is about.</summary>
+/// <summary>Specifies the type of an XRootD query request.</summary>
 internal enum QueryType
 {
     Statistics = 1,
@@ -13,15 +13,15 @@ internal enum QueryType
     Space = 5,
     Configuration = 7,
 
-    /// <summary>EOS's own questions about a path: `mgm.pcmd`.</summary>
+    /// <summary>An EOS-specific query about a path (<c>mgm.pcmd</c>).</summary>
     Opaque = 16,
     OpaqueFile = 32,
 }
 
-/// <summary>Answers `query config`: what a server can do, word by word.</summary>
+/// <summary>Builds the responses to configuration and statistics queries.</summary>
 internal static class ServerResponses
 {
-    /// <summary>One line for each word; a word that has no value is its own.</summary>
+    /// <summary>Returns one line per requested key. As in XRootD, an unknown key is echoed.</summary>
     public static Reply Answer(string text, string role)
     {
         var lines = text.Split([' ', '\n', '\t'], StringSplitOptions.RemoveEmptyEntries)
@@ -30,7 +30,7 @@ internal static class ServerResponses
     }
 
     /// <summary>
-    /// The head of XRootD's statistics, by which monitors know that a server runs; figures are at `/metrics`.
+    /// Returns only XRootD's statistics header, which monitors use as a liveness check. Metrics are at <c>/metrics</c>.
     /// </summary>
     public static Reply Statistics((string Host, int Port) here) =>
         Reply.Text(
@@ -54,13 +54,13 @@ internal static class ServerResponses
         };
 }
 
-/// <summary>XRootD's names of checksums, where EOS has others.</summary>
+/// <summary>Maps checksum types to and from their XRootD names, some of which differ from EOS's.</summary>
 internal static class RootChecksumNames
 {
-    /// <summary>What both Eos and XRootD's clients compute, the preferred type first.</summary>
+    /// <summary>The checksum types that both Eos and XRootD clients support, in order of preference.</summary>
     public const string Offered = "0:adler32,1:crc32c,2:md5";
 
-    /// <summary>Null: Eos does not compute it.</summary>
+    /// <summary>Returns the checksum type with the given name, or null if Eos does not support it.</summary>
     public static ChecksumType? Parse(string name)
     {
         var isNamed = ChecksumNames.TryParse(name, out var type);

@@ -6,17 +6,17 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// How a request names a node, or a name in a directory. The number counts, and the path only leads there: the instance
-/// answers ESTALE if it leads elsewhere.
+/// Identifies a node or a directory entry in a request. The id is authoritative: the server returns ESTALE if the path
+/// resolves to a different object.
 /// </summary>
-/// <param name="Path">By number, if the path is too long for a request.</param>
-/// <param name="Anchor">Null: the top is whatever has its path, and a number needs none.</param>
+/// <param name="Path">The path, or an id-based path if the real one is too long for a request.</param>
+/// <param name="Anchor">The expected id, or null for the mount's root and for id-based paths.</param>
 internal readonly record struct Address(string Path, Anchor? Anchor)
 {
-    /// <summary>Finds an open file where the path does not; null: there is no ticket.</summary>
+    /// <summary>The handle that finds an open file when its path is stale, or null if there is no ticket.</summary>
     public OpenHandle? Handle { get; init; }
 
-    /// <exception cref="Kernel.EosException">ESTALE: it must be located first.</exception>
+    /// <exception cref="Kernel.EosException">The node has no known path and must be located first (ESTALE).</exception>
     public static Address Of(Node node)
     {
         var path = NodeTable.PathOf(node) ?? throw NodeTable.Gone();

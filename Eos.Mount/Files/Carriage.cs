@@ -1,8 +1,8 @@
 namespace Eos.Mount;
 
 /// <summary>
-/// Whether the bytes of a small file go along with its open. That saves a transfer where the gateway's node takes the
-/// file, and sends them twice where it does not.
+/// Decides whether to send a small file's data with its open request. This saves a transfer if the gateway's node
+/// stores the file, but sends the data twice otherwise.
 /// </summary>
 internal sealed class Carriage
 {
@@ -11,9 +11,9 @@ internal sealed class Carriage
     private int _pause;
     private int _toSkip;
 
-    /// <summary>Counts as one file.</summary>
+    /// <summary>Checks whether to send the next file inline. Call this method once per file.</summary>
     public bool TakeTurn() => (_toSkip = Math.Max(-1, _toSkip - 1)) < 0;
 
-    /// <summary>After each miss in a row, twice as many files go the normal way.</summary>
+    /// <summary>Records the outcome. Each failure in a row doubles the number of files not sent inline.</summary>
     public void Note(bool wasTaken) => _toSkip = _pause = wasTaken ? 0 : Math.Min(MaxSkipped, (2 * _pause) + 1);
 }

@@ -5,12 +5,12 @@ using Eos.Wire;
 
 namespace Eos.Mount;
 
-/// <summary>Appends were sent to this place, and no answer has said that they did not count.</summary>
-/// <param name="Mark">By which the file tells that try from others; see <see cref="AppendMarks"/>.</param>
-/// <param name="Upload">The file that they were to become; 0: they were an update.</param>
+/// <summary>Describes a commit of appends that was sent and may have succeeded.</summary>
+/// <param name="Mark">The id that distinguishes this attempt in the file; see <see cref="AppendMarks"/>.</param>
+/// <param name="Upload">The id of the uploaded file, or 0 if the commit was an in-place update.</param>
 internal sealed record Doubt(long Offset, ulong Mark, FileId Upload);
 
-/// <summary>Tells the stored bytes of a file from later ones.</summary>
+/// <summary>Identifies one version of a file's stored data.</summary>
 internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
 {
     public static StoredVersion Of(Gateway.GatewayProtocol.Entry entry) =>
@@ -18,7 +18,7 @@ internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
 }
 
 /// <summary>
-/// What programs have changed of a file since its last commit. The bytes lie in a spool file, all else in the journal.
+/// Holds the uncommitted changes of a file. The data is in a spool file, and the metadata is in the journal.
 /// </summary>
 internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClient writer) : IDisposable
 {
@@ -38,29 +38,29 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         r => r.Parts(1, RangeCodec)
     );
 
-    /// <summary>The length that the last truncate has set; null: there was none.</summary>
+    /// <summary>The length set by the last truncate, or null if there was none.</summary>
     private long? _length;
 
-    /// <summary>The ranges that were added to the journal since it has got all.</summary>
+    /// <summary>The number of ranges appended to the journal since the full list was last written.</summary>
     private int _appended;
 
     private bool _hasOnlyAppends = true;
 
     public Extents Written { get; } = new();
 
-    /// <summary>Who has made the last of them.</summary>
+    /// <summary>The client that made the last change.</summary>
     public EosClient Writer { get; set; } = writer;
 
-    /// <summary>The shortest that a truncate has made the stored bytes; null: none has cut them.</summary>
+    /// <summary>The smallest length to which the stored data was truncated, or null if it was not.</summary>
     public long? Kept { get; private set; }
 
-    /// <summary>What a truncate to 0 was meant for, if it has returned before its commit. Else null.</summary>
+    /// <summary>The version that a deferred truncate to 0 applies to, or null if there is no such truncate.</summary>
     public StoredVersion? Emptied { get; private set; }
 
-    /// <summary>A truncate is among them.</summary>
+    /// <summary>Whether the changes set the file length.</summary>
     public bool HasLength => _length is not null;
 
-    /// <summary>All are appends, in one range. They go behind whatever the file has at the commit.</summary>
+    /// <summary>Whether all changes are contiguous appends, which are committed at the current end of file.</summary>
     public bool AreAppends => _hasOnlyAppends && Written.Bytes > 0;
 
     /// <inheritdoc cref="OpenHandle.Unwritten"/>
@@ -68,15 +68,15 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
 
     public Doubt? Doubt { get; private set; }
 
-    /// <summary>What is set with their commit. Null: nothing.</summary>
+    /// <summary>The attributes to set with the commit, or null if there are none.</summary>
     public FileSettings? Settings { get; private set; }
 
     public Instant Modified { get; private set; } = SystemClock.Instance.Now;
 
-    /// <summary>When they began, or a commit of them has last failed.</summary>
+    /// <summary>The time of the first change or of the last failed commit.</summary>
     public Instant WaitingSince { get; set; } = SystemClock.Instance.Now;
 
-    /// <summary>Those that the last worker has left, by their nodes.</summary>
+    /// <summary>Restores the changes that the previous worker left, keyed by node id.</summary>
     public static Dictionary<ulong, Changes> Inherit(MountParts parts)
     {
         var ranges = parts.Journal.Inherited(Table.Ranges, RangesCodec);
@@ -102,7 +102,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         }
     }
 
-    /// <summary>The length of the file with them.</summary>
+    /// <summary>Returns the file length with the changes applied.</summary>
     public long LengthOver(ulong stored) =>
         Math.Max(Math.Max(_length ?? 0, Kept is null ? (long)stored : 0), Written.End);
 
@@ -131,8 +131,8 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         SetModified(SystemClock.Instance.Now);
     }
 
-    /// <param name="stored">What the instance has now. Bytes that others add later are not cut.</param>
-    /// <param name="isDeferred">The call returns before the commit.</param>
+    /// <param name="stored">The current version on the server. Data that others add later is not truncated.</param>
+    /// <param name="isDeferred">Whether the system call returns before the commit.</param>
     public void Truncate(long length, StoredVersion stored, bool isDeferred)
     {
         Written.Cut(length);
@@ -146,14 +146,14 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         SetModified(SystemClock.Instance.Now);
     }
 
-    /// <summary>The file has at least this length. Nothing is cut.</summary>
+    /// <summary>Extends the file to at least the given length, without ever shrinking it.</summary>
     public void Extend(long length)
     {
         (_length, _hasOnlyAppends) = (Math.Max(length, _length ?? 0), false);
         SetModified(SystemClock.Instance.Now);
     }
 
-    /// <summary>No stored byte is cut any more: it was done, or the bytes are another writer's by now.</summary>
+    /// <summary>Clears the pending truncation once it is applied or another writer has replaced the data.</summary>
     public void KeepStored()
     {
         Kept = null;
@@ -173,7 +173,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         Note();
     }
 
-    /// <summary>The next worker knows of it before the bytes leave.</summary>
+    /// <summary>Journals a commit attempt before its data is sent, so that the next worker can check it.</summary>
     public void SetDoubt(Doubt? doubt)
     {
         Doubt = doubt;
@@ -181,7 +181,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         parts.Save();
     }
 
-    /// <summary>Puts what was written over the bytes that the file has at this offset.</summary>
+    /// <summary>Copies the uncommitted writes over a buffer of stored data that starts at the given offset.</summary>
     public void Overlay(long offset, Span<byte> bytes)
     {
         foreach (var (start, end) in Written.Within(offset, offset + bytes.Length))

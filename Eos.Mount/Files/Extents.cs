@@ -1,6 +1,6 @@
 namespace Eos.Mount;
 
-/// <summary>Ranges of bytes, in order. Those that touch become one.</summary>
+/// <summary>A sorted set of byte ranges in which adjacent and overlapping ranges are merged.</summary>
 internal sealed class Extents
 {
     private readonly List<(long Start, long End)> _ranges = [];
@@ -9,7 +9,7 @@ internal sealed class Extents
 
     public long Bytes { get; private set; }
 
-    /// <summary>Where the last one ends; 0: there is none.</summary>
+    /// <summary>The end of the last range, or 0 if the set is empty.</summary>
     public long End => _ranges.Count == 0 ? 0 : _ranges[^1].End;
 
     public void Add(long start, long end)
@@ -28,7 +28,7 @@ internal sealed class Extents
         Bytes += end - start;
     }
 
-    /// <summary>Forgets all from that offset on.</summary>
+    /// <summary>Removes everything at or beyond the given length.</summary>
     public void Cut(long length)
     {
         while (End > length)
@@ -41,7 +41,7 @@ internal sealed class Extents
         }
     }
 
-    /// <summary>The parts that lie between two offsets.</summary>
+    /// <summary>Returns the ranges between two offsets, clipped to those offsets.</summary>
     public IEnumerable<(long Start, long End)> Within(long start, long end)
     {
         for (var i = FirstEndingFrom(start + 1); i < _ranges.Count && _ranges[i].Start < end; i++)

@@ -9,14 +9,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// Stores the changes of a file: as an upload if none of its old bytes stay, else as an update in place. Both can be
-/// repeated, so a server that fails costs only time.
+/// Commits the changes of a file: as an upload if no stored data remains, otherwise as an in-place update. Both can be
+/// retried, so a server failure only causes a delay.
 /// </summary>
 internal sealed class FileCommit(OpenFile file, MountParts parts, Changes changes)
 {
     private const int PieceSize = 1 << 20;
 
-    /// <summary>An upload sends its holes as zeros. Larger ones are made by an update behind it.</summary>
+    /// <summary>The max number of bytes of holes to upload as zeros. Sparser files are written by an update.</summary>
     private const long MaxZeros = 16 << 20;
 
     private readonly Node _node = file.Node;
@@ -24,14 +24,14 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     private readonly Retries _retries = new(changes.Writer);
     private bool _isCarrying;
 
-    /// <summary>An empty file keeps its inode, so it is found again whatever becomes of the upload.</summary>
+    /// <summary>Whether a small file gets its first data. Its inode survives any outcome of the upload.</summary>
     private bool IsSmallAndNew =>
         _node.Stored is { Size: 0, Replicas: 0 }
         && !changes.AreAppends
         && changes.LengthOver(0) is > 0 and <= Fst.Capability.SmallBytes;
 
-    /// <summary>Returns when the instance has the changes on stable storage.</summary>
-    /// <returns>Whether the node is now exactly as the instance has described it.</returns>
+    /// <summary>Completes when the changes are on stable storage.</summary>
+    /// <returns>Whether the node's entry now comes from the server instead of being computed locally.</returns>
     public async Task<bool> RunAsync()
     {
         var at = file.Hold.AddressFor(_client, MountProtocol.Rights.Write)
@@ -51,7 +51,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
                 (isFirst, _isCarrying) = (false, false);
                 at = await LocateAsync();
             },
-            isExcused: () => _isCarrying // a data server may have refused, and the normal way finds another
+            isExcused: () => _isCarrying // A data server may have rejected the data; a regular upload tries another.
         );
     }
 
@@ -67,7 +67,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
             Excluded = _retries.Avoided,
         };
 
-    /// <summary>With what the instance stores beside the bytes.</summary>
+    /// <summary>Adds the deferred attributes and the holes to the open handle of an address.</summary>
     private Address Describe(Address at, bool mayKeepId) =>
         at.Handle is not { } handle
             ? at
@@ -81,7 +81,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
                 },
             };
 
-    /// <summary>Of an upload that takes the place of the file as it is known here, and of no other.</summary>
+    /// <summary>Returns the options for an upload that replaces only the version known to this mount.</summary>
     private PutOptions OptionsFor(long length) =>
         new((ulong)length)
         {
@@ -90,7 +90,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
             Query = NoOptions.Add(ModifiedOption, changes.Modified.ToString()),
         };
 
-    /// <summary>Sends the bytes with the open. If its answer is lost, an update writes the same bytes again.</summary>
+    /// <summary>Sends the data with the open. If the response is lost, an update rewrites the same data.</summary>
     private async Task<bool> CarryAsync(Address at)
     {
         var bytes = new byte[changes.LengthOver(0)];
@@ -127,11 +127,11 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         await UpdateAsync(at);
     }
 
-    /// <returns>False: another writer has stored bytes since the file was empty, or was emptied here.</returns>
+    /// <returns>False if another writer has stored data since the file was empty or this mount emptied it.</returns>
     private async Task<bool> TryUploadAsync(Address at, long start, long length)
     {
-        // An update keeps the id of the file, so only a look after the open shows one. The open ends all earlier
-        // updates and is ended by a later one, if it is stored: that of a small size is not.
+        // An update keeps the file id, so only a lookup after the open can detect one. A persisted open cancels earlier
+        // updates and is canceled by later ones, but an open with a small size is not persisted.
         var mayBeUpdated =
             changes.Kept == 0 ? changes.Emptied is not null : _node.Stored.Replicas > 0 || file.Hold.MayBeFilled;
         var options = OptionsFor(length);
@@ -162,7 +162,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
 
     private async Task UpdateAsync(Address at)
     {
-        // after this open, no earlier try can be committed any more
+        // After this open, no earlier attempt can be committed.
         var redirect = await _client.AskAsync<Redirect>(
             head => new OpenUpdate(Describe(at, mayKeepId: false).On(head), at.Path)
             {
@@ -198,7 +198,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         }
     }
 
-    /// <summary>Appends must be made once: looks whether those whose answer was lost are in the file.</summary>
+    /// <summary>Checks whether appends whose response was lost were stored, to avoid duplicating them.</summary>
     private bool WasStored(Doubt doubt, Redirect now, bool hasTicket) =>
         doubt.Upload != default
             ? doubt.Upload == now.File
@@ -218,7 +218,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
             )
         );
 
-        // the open of a small upload is not stored, so an earlier one may still commit, and get this one refused
+        // The open of a small upload is not persisted, so an earlier upload may still commit and make this one fail.
         var earlierUpload = attempt.Upload != default && changes.Doubt is { Offset: 0 } ? changes.Doubt : null;
         changes.SetDoubt(attempt);
         var writing = WriteAllAsync();
@@ -246,13 +246,13 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
             }
             catch (IOException unreadable)
             {
-                await pipe.Writer.CompleteAsync(unreadable); // the transfer breaks off, and nothing is committed
+                await pipe.Writer.CompleteAsync(unreadable); // This aborts the transfer, so nothing is committed.
                 throw;
             }
         }
     }
 
-    /// <summary>Hands on a range of the changes piece by piece, with zeros where nothing was written.</summary>
+    /// <summary>Passes a range of the changes to a callback in chunks, with zeros for unwritten bytes.</summary>
     private async Task CopyAsync(long start, long end, Func<long, ReadOnlyMemory<byte>, ValueTask> take)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(PieceSize);
@@ -267,7 +267,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         ArrayPool<byte>.Shared.Return(buffer);
     }
 
-    /// <summary>What the instance has now, until it is asked again.</summary>
+    /// <summary>Caches the expected result of the commit until the entry is next fetched.</summary>
     private void Note(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };

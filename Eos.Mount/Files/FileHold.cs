@@ -9,17 +9,17 @@ using static Eos.Api.MountProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// What the instance has granted for an open file: a ticket for each of its users, and the delegation without which
-/// writes are not buffered. An instance of an earlier format grants nothing, and all writes are buffered.
+/// Tracks the server-side state of an open file: a ticket for each user, and the delegation that allows write
+/// buffering. An instance with an older format grants neither, and all writes are buffered.
 /// </summary>
 internal sealed class FileHold(OpenFile file, MountParts parts)
 {
-    /// <summary>Most files are closed sooner, and cost the instance nothing.</summary>
+    /// <summary>The delay before the first renewal. Most files are closed sooner and cause no server load.</summary>
     private static readonly TimeSpan FirstRenewal = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Within this time a quota node counts a commit below it.</summary>
+    /// <summary>The max time until a quota node accounts for a commit.</summary>
     private static readonly TimeSpan QuotaLag = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<EosClient, Ticket> _tickets = [];
@@ -38,28 +38,28 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     /// <inheritdoc cref="FileHeld.KeepsVersions"/>
     private bool _keepsVersions;
 
-    /// <summary>It was created here, and no bytes were sent for it.</summary>
+    /// <summary>Whether this mount created the file and has not yet sent any data for it.</summary>
     private bool _isUnsent;
 
-    /// <summary>By whom the instance must be told of the close. Null: it need not be.</summary>
+    /// <summary>The client that must report the close to the server, or null if no report is needed.</summary>
     private EosClient? _holder;
 
-    /// <summary>By whom the delegation was granted. Null: there is none.</summary>
+    /// <summary>The client that holds the delegation, or null if there is no delegation.</summary>
     private EosClient? _delegate;
 
-    /// <summary>The last request that found the delegation intact, and the directory whose lease covers that.</summary>
+    /// <summary>The last request that confirmed the delegation, and the directory whose lease covers it.</summary>
     private (Question Asked, Node? Directory)? _checked;
 
-    /// <summary>The creator of a new file, if he may leave <see cref="FileSettings"/> to its first commit.</summary>
+    /// <summary>The creator of a new file, if it may defer <see cref="FileSettings"/> to the first commit.</summary>
     public EosClient? DefersSettings { get; private set; }
 
-    /// <summary>An upload may have stored bytes under the id of the empty file.</summary>
+    /// <summary>Whether an upload may have stored data under the id of the empty file.</summary>
     public bool MayBeFilled { get; private set; }
 
-    /// <summary>Another client has removed the file, so the kernel may still know its name.</summary>
+    /// <summary>Whether another client has removed the file, whose name the kernel may still cache.</summary>
     public bool IsRemovedElsewhere { get; private set; }
 
-    /// <summary>It was opened without a request, so only the lease on its directory keeps its bytes.</summary>
+    /// <summary>Whether the file was opened without a request, so only the directory lease protects it.</summary>
     public bool IsUnreported { get; private set; }
 
     public bool WritesThrough =>
@@ -71,7 +71,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
     private ulong KeptBytes => _keepsVersions && file.Changes?.Kept == 0 ? Node.Stored.Size : 0;
 
-    /// <summary>Gives open files the tickets that the last worker had.</summary>
+    /// <summary>Restores the tickets of open files from the previous worker.</summary>
     public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
     {
         foreach (var (id, tickets) in parts.Journal.Inherited(Table.Tickets, Ticket.ListCodec))
@@ -87,10 +87,10 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
     }
 
-    /// <summary>The last worker may have had a delegation. The next tick confirms or returns it.</summary>
+    /// <summary>Assumes that the previous worker held a delegation. The next tick confirms or returns it.</summary>
     public void Reclaim(EosClient writer) => (_delegate, _granted) = (writer, 0);
 
-    /// <summary>The file was created and opened by one request.</summary>
+    /// <summary>Stores the ticket and delegation from a request that both created and opened the file.</summary>
     public void Accept(EosClient client, FileHeld created)
     {
         _tickets[client] = new(parts.Callers.LoginOf(client), created.Ticket, created.Rights);
@@ -101,16 +101,16 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             SaveTickets();
     }
 
-    /// <returns>Null: the client has none that allows reading.</returns>
+    /// <summary>Returns the client's ticket, or null if it has none that allows reading.</summary>
     public Ticket? TicketOf(EosClient client) => AddressFor(client, Rights.Read) is null ? null : _tickets[client];
 
-    /// <summary>The file is opened again by the ticket of an earlier open.</summary>
+    /// <summary>Reopens the file with the ticket of an earlier open.</summary>
     public void Resume(EosClient client, Ticket ticket) => IsUnreported |= _tickets.TryAdd(client, ticket);
 
-    /// <summary>A file that cannot be held is still used by its path.</summary>
+    /// <summary>Requests a ticket. If none is granted, the file is accessed by its path.</summary>
     public Task OpenAsync(EosClient client, Rights rights) => TryAskAsync(client, HoldKind.Open, rights);
 
-    /// <summary>How a request reaches the file by a ticket. Null: there is none with these rights.</summary>
+    /// <summary>Returns a ticket-based address, or null if the client has no ticket with the given rights.</summary>
     public Address? AddressFor(EosClient client, Rights rights) =>
         _tickets.GetValueOrDefault(client) is { Text.Length: > 0 } ticket && ticket.Rights.HasFlag(rights)
             ? new Address(
@@ -122,7 +122,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             }
             : null;
 
-    /// <summary>Learns how the file is now, also that it was removed. ESTALE: its bytes are gone too.</summary>
+    /// <summary>Refreshes the file's state and detects removal. Fails with ESTALE if its data is deleted.</summary>
     public async Task<Address> LocateAsync(EosClient client, Rights rights)
     {
         var isHeld =
@@ -131,8 +131,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         return AddressFor(client, rights) ?? new Address(path, null);
     }
 
-    /// <summary>True once, for <see cref="OpenHandle.IsFirstUpload"/>.</summary>
-    /// <param name="isWanted">False: the upload gets an id of its own, and so do all later ones.</param>
+    /// <summary>Returns the value for <see cref="OpenHandle.IsFirstUpload"/>, which is true at most once.</summary>
+    /// <param name="isWanted">False to give this upload and all later ones a new file id.</param>
     public bool TakeFirstUpload(bool isWanted)
     {
         (var isFirst, _isUnsent) = (_isUnsent && isWanted, false);
@@ -140,8 +140,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         return isFirst;
     }
 
-    /// <summary>Called in the file's turn before a change, which leaves the file at least so long.</summary>
-    /// <exception cref="EosException">EDQUOT: the file may not grow that far.</exception>
+    /// <summary>Checks the quota before the file grows to <c>end</c>. Requires the file's mutex.</summary>
+    /// <exception cref="EosException">The new size exceeds the quota (EDQUOT).</exception>
     public async Task AdmitAsync(EosClient writer, Func<long> end)
     {
         var asksAgain = Exceeds(_granted) || Exceeds(_maxSize);
@@ -161,8 +161,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() + KeptBytes > limit;
     }
 
-    /// <summary>Called in the file's turn before a change. It asks for a delegation unless there is one.</summary>
-    /// <param name="again">It also asks if there is one, to learn the quota.</param>
+    /// <summary>Requests a delegation before a change, unless one is held. Requires the file's mutex.</summary>
+    /// <param name="again">True to send the request in any case, to refresh the quota.</param>
     private async Task DelegateAsync(EosClient writer, bool again)
     {
         if (Node.IsRemoved || !IsOn || (_delegate is not null && !again))
@@ -188,7 +188,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             parts.Leases.Take(directory, asked);
     }
 
-    /// <summary>Whether a removed file has a name again, as after a restore from the recycle bin.</summary>
+    /// <summary>Checks whether a removed file has a name again, as after a restore from the recycle bin.</summary>
     public async Task<bool> IsRestoredAsync(EosClient writer)
     {
         if (
@@ -203,14 +203,14 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         return true;
     }
 
-    /// <summary>A commit has ended the delegation.</summary>
+    /// <summary>Records a commit, which ends the delegation.</summary>
     public void NoteCommit()
     {
         _committedAt = BootClock.Instance.Now;
         ForgetDelegation();
     }
 
-    /// <summary>Called in the file's turn.</summary>
+    /// <summary>Returns the delegation to the server. Requires the file's mutex.</summary>
     public async Task ReturnAsync()
     {
         if (_delegate is not { } writer)
@@ -219,7 +219,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         await TryAskAsync(writer, HoldKind.Return, Rights.None);
     }
 
-    /// <summary>Called in the file's turn, when its last descriptor is closed.</summary>
+    /// <summary>Reports that the last descriptor was closed. Requires the file's mutex.</summary>
     public async Task CloseAsync()
     {
         if (_isJournaled)
@@ -233,9 +233,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
     public bool NeedsRenewal => IsOn && !_isRenewing && BootClock.Instance.Now >= _renewAt;
 
-    /// <summary>
-    /// A recall ends the lease on the file's directory. A delegation that buffers nothing is not kept.
-    /// </summary>
+    /// <summary>Whether the delegation is unused or may have been recalled with the directory lease.</summary>
     public bool NeedsCheck =>
         IsOn
         && !_isChecking
@@ -246,7 +244,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             || parts.Leases.LifeOf(directory, asked, asked.Caller) is null
         );
 
-    /// <summary>It does not wait for the file's turn, because a commit may take long.</summary>
+    /// <summary>Renews the tickets without taking the file's mutex, because a commit may hold it for long.</summary>
     public async Task RenewAsync(List<(EosClient Client, Rights Rights)> users)
     {
         _isRenewing = true;
@@ -292,7 +290,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
     private void ForgetDelegation() => (_delegate, _checked, DefersSettings) = (null, null, null);
 
-    /// <summary>Changes that cannot be stored stay here, and keep nobody else waiting.</summary>
+    /// <summary>Commits, and returns the delegation even on failure so that other clients do not wait.</summary>
     private async Task CommitAndReturnAsync()
     {
         if (_delegate is null)
@@ -307,8 +305,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
     }
 
-    /// <returns>Null: the file is gone, or closed to the client.</returns>
-    /// <exception cref="EosException">EIO: the mount is fenced. EROFS: the file is in a mirror.</exception>
+    /// <returns>The server's response, or null if the file is missing or access is denied.</returns>
+    /// <exception cref="EosException">The mount is fenced (EIO), or the file is in a mirror (EROFS).</exception>
     private async Task<FileHeld?> TryAskAsync(EosClient client, HoldKind kind, Rights needs)
     {
         if (!IsOn)
@@ -320,7 +318,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
                 AddressFor(client, needs) is { } at ? AskAsync(at) : parts.Finder.AtAsync(Node, client, AskAsync)
             );
 
-            // A renewal must not replace a ticket that has brought a grant of quota meanwhile.
+            // A renewal must not overwrite a ticket that has received a quota grant in the meantime.
             var current = _tickets.GetValueOrDefault(client);
             if (kind == HoldKind.Renew ? current == before : held.Rights.HasFlag(current?.Rights ?? default))
                 _tickets[client] = new(parts.Callers.LoginOf(client), held.Ticket, held.Rights);

@@ -8,9 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>A lock of a program on this machine.</summary>
-/// <param name="Owner">The kernel's number for the process, or for the open file.</param>
-/// <param name="Handle">The descriptor by which it was taken.</param>
+/// <summary>A file lock that a local process holds.</summary>
+/// <param name="Owner">The kernel's lock owner id, which identifies a process or an open file.</param>
+/// <param name="Handle">The file handle through which the lock was taken.</param>
 internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid)
 {
     public static readonly Shape<LocalLock> Codec = new(
@@ -27,14 +27,14 @@ internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uin
 }
 
 /// <summary>
-/// The locks on one open file. The mount decides between its own programs, and claims all their locks together from
-/// the instance. Changes are committed before a lock ends, and cached bytes are checked when one begins.
+/// Manages the locks on an open file. The mount resolves local conflicts and claims the combined locks from the server.
+/// Changes are committed before an unlock, and cached data is revalidated after a lock is acquired.
 /// </summary>
 internal sealed class FileLocks(OpenFile file, MountParts parts)
 {
     private readonly Turns _changes = new();
 
-    /// <summary>Claims go one at a time, so that no renewal undoes a change.</summary>
+    /// <summary>Serializes lock claims, so that a renewal cannot undo a change.</summary>
     private readonly Turns _claims = new();
 
     private ImmutableList<LocalLock> _held = [];
@@ -47,8 +47,8 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
 
     private bool IsOld => !_claimed.IsEmpty && SystemClock.Instance.Now - _claimedAt > LockClaim.Life / 3;
 
-    /// <summary>Gives open files the locks that the last worker had on them.</summary>
-    /// <returns>Those that must call <see cref="ReclaimAsync"/>.</returns>
+    /// <summary>Restores the locks of open files from the previous worker.</summary>
+    /// <returns>The files for which <see cref="ReclaimAsync"/> must be called.</returns>
     public static List<OpenFile> Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
     {
         var locked = new List<OpenFile>();
@@ -70,7 +70,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         return locked;
     }
 
-    /// <summary>The last worker may have died in the middle of a claim. EIO: the locks have expired since.</summary>
+    /// <summary>Resends a claim that the previous worker may not have finished. Throws EIO if it expired.</summary>
     public async Task ReclaimAsync()
     {
         using var turn = await _claims.TakeAsync();
@@ -79,21 +79,21 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         RefuseIfLost();
     }
 
-    /// <summary>The file has got a name, so other mounts must meet the locks that it had without one.</summary>
+    /// <summary>Claims the locks of a file that has just received a name, so that they apply to other mounts.</summary>
     public Task PublishAsync()
     {
         _claimed = [];
         return ClaimAsync(_held);
     }
 
-    /// <summary>The file is closed.</summary>
+    /// <summary>Removes the locks of a closed file from the journal.</summary>
     public void Forget()
     {
         if (_holder is not null)
             parts.Journal.Remove(Table.Locks, file.Node.Id);
     }
 
-    /// <summary>A lock that keeps this one from being taken; null: none.</summary>
+    /// <summary>Returns a lock that conflicts with the requested one, or null if there is none.</summary>
     public async Task<LocalLock?> FindConflictAsync(EosClient client, LocalLock wanted)
     {
         if (FindLocalConflict(wanted) is { } local)
@@ -106,7 +106,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         return others.Held.FirstOrDefault(wanted.Range.Excludes) is { } range ? new LocalLock(range, 0, 0, 0) : null;
     }
 
-    /// <summary>False: somebody has a lock against it.</summary>
+    /// <summary>Acquires a lock. Returns false if a conflicting lock is held.</summary>
     public async Task<bool> TryTakeAsync(EosClient client, LocalLock wanted)
     {
         using var turn = await _changes.TakeAsync();
@@ -136,12 +136,12 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         return true;
     }
 
-    /// <summary>Ends the owner's locks in that range. They end also when the commit fails.</summary>
+    /// <summary>Releases the owner's locks in a range, even if the preceding commit fails.</summary>
     public Task ReleaseAsync(LocalLock range) => ReleaseAsync(() => Without(range));
 
     public Task ReleaseAsync(Predicate<LocalLock> ends) => ReleaseAsync(() => _held.RemoveAll(ends));
 
-    /// <summary>Renews locks that are old. EIO: another mount may have had the file meanwhile.</summary>
+    /// <summary>Renews the locks if they are due. Fails with EIO if another mount may have locked the file.</summary>
     public async Task ConfirmAsync()
     {
         if (IsOld)
@@ -227,13 +227,13 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         finally
         {
             if (isRelease)
-                _claimed = []; // if the instance has not heard it, they expire
+                _claimed = []; // If the server did not receive the release, the locks expire.
         }
 
         RefuseIfLost();
     }
 
-    /// <summary>Of a file that is gone no other mount can take a lock, so there is nothing to claim.</summary>
+    /// <summary>Sends a lock claim. A removed file needs none, because no other mount can lock it.</summary>
     private async Task SendAsync(ImmutableArray<RangeLock> ranges)
     {
         var claim = new LockClaim(parts.Mount, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty);
@@ -286,7 +286,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     public LocalLock? FindLocalConflict(LocalLock wanted) =>
         _held.Find(held => held.Owner != wanted.Owner && held.Range.Excludes(wanted.Range));
 
-    /// <summary>The locks, but for what this owner has in this range.</summary>
+    /// <summary>Returns the held locks, minus the given lock's range for its owner.</summary>
     private ImmutableList<LocalLock> Without(LocalLock cut)
     {
         return

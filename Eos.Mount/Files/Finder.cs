@@ -5,17 +5,17 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Asks the instance about nodes, and finds them again when they were renamed.</summary>
-/// <param name="moved">Is told the new path of a directory.</param>
+/// <summary>Sends requests about nodes to the server, and locates nodes again after they are renamed.</summary>
+/// <param name="moved">Called with the new path of a renamed directory.</param>
 internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> moved)
 {
-    /// <summary>How often a request follows a node that is renamed again and again.</summary>
+    /// <summary>The max number of renames that one request follows.</summary>
     public const int MaxMoves = 10;
 
     public static Task<Status> LookAsync(EosClient client, string path, Rights needs = Rights.None) =>
         client.AskAsync<Status>(head => new Look(head, path, needs), default);
 
-    /// <summary>Asks about a node, wherever it is by now.</summary>
+    /// <summary>Sends a request about a node, and retries at the new path if the node was renamed.</summary>
     public async Task<T> AtAsync<T>(Node node, EosClient client, Func<Address, Task<T>> ask)
     {
         for (var moves = 0; ; moves++)
@@ -31,14 +31,14 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
         }
     }
 
-    /// <summary>Changes the attributes of a node, wherever it is by now.</summary>
+    /// <summary>Changes the attributes of a node, following renames.</summary>
     public Task ChangeAsync(Node node, EosClient client, Func<Head, string, IRequest> change) =>
         leases.ChangingAsync(
             node,
             AtAsync(node, client, at => client.AskAsync<Done>(head => change(at.On(head), at.Path), default))
         );
 
-    /// <summary>Learns how the node is now, by its name alone. False: the name is another's, or nobody's.</summary>
+    /// <summary>Refreshes a node by its path. Returns false if the node is no longer at that path.</summary>
     public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)
     {
         while (NodeTable.PathOf(node) is { } path)
@@ -55,7 +55,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
     }
 
     /// <summary>
-    /// Lets a node that nobody uses stand for the file that has taken its name, if the kernel would judge both alike.
+    /// Rebinds an unused node to the file that now has its name, if type, mode and owner are the same.
     /// </summary>
     public async Task<bool> TrySucceedAsync(Node node, EosClient client, Rights needs)
     {
@@ -79,7 +79,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
         return node.Stored == entry;
     }
 
-    /// <summary>Whether the node still has this name. If not, that is forgotten.</summary>
+    /// <summary>Checks whether the node still has the given name, and removes the cached name if not.</summary>
     public async Task<bool> HasNameAsync(Node node, Node parent, string name, EosClient client)
     {
         if (nodes.Find(parent, name) != node)
@@ -94,8 +94,8 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
         return false;
     }
 
-    /// <summary>Learns how and where the node is now, also after a rename elsewhere. ESTALE: it is gone.</summary>
-    /// <returns>The path of its <see cref="Address"/>.</returns>
+    /// <summary>Refreshes a node and its path, following renames. Fails with ESTALE if it was removed.</summary>
+    /// <returns>The path of the node's <see cref="Address"/>.</returns>
     public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
     {
         if (node.IsRemoved)
@@ -108,7 +108,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
             if (await TryAsync(node, client, Address.NumberOf(node, number), needs) is not { } path)
                 continue;
 
-            // its own rename may have ended meanwhile
+            // A rename by this mount may have completed in the meantime.
             if (path != NodeTable.PathOf(node))
             {
                 nodes.Put(node, path);
@@ -122,7 +122,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
         throw NodeTable.Gone();
     }
 
-    /// <returns>Null: nothing is there, or the instance finds nothing by its number.</returns>
+    /// <summary>Looks up a path. Returns null if it does not exist or the server cannot resolve the id.</summary>
     public static async Task<Status?> FindAsync(EosClient client, string path, Rights needs)
     {
         try
@@ -135,7 +135,7 @@ internal sealed class Finder(NodeTable nodes, Leases leases, Action<string> move
         }
     }
 
-    /// <returns>The real path; null: the node is not there.</returns>
+    /// <summary>Refreshes a node and returns its real path, or null if the node is not at the given path.</summary>
     private async Task<string?> TryAsync(Node node, EosClient client, string path, Rights needs)
     {
         var asked = leases.Ask(client);

@@ -6,19 +6,19 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>The instance has let the caller read a file in this directory.</summary>
-/// <param name="Ticket">Null: the file is small, and was not held.</param>
+/// <summary>Records that the server allowed a caller to read a file in a directory.</summary>
+/// <param name="Ticket">The ticket, or null for a small file that was not held open on the server.</param>
 internal sealed record CheckedOpen(Node Directory, Question Asked, FileHold.Ticket? Ticket);
 
 /// <summary>
-/// Opens files for reading without a request, while a binding lease covers an earlier check. Where programs open one
-/// small file after another, the next ones are checked and fetched in batches.
+/// Opens files for reading without a request while a binding lease covers an earlier permission check. When programs
+/// open many small files in a row, the following files are checked and prefetched in batches.
 /// </summary>
 internal sealed class LeasedOpens(MountParts parts)
 {
     private const int MaxDirectories = 32;
 
-    /// <summary>Credits, of which each file of a batch costs one. They bound the work that may be of no use.</summary>
+    /// <summary>Credits limit speculative work: each prefetched file costs one credit.</summary>
     private const int FirstCredit = 16,
         CreditOfMiss = 4,
         CreditOfHit = 3,
@@ -28,7 +28,7 @@ internal sealed class LeasedOpens(MountParts parts)
 
     private readonly OrderedDictionary<Node, Batch> _batches = [];
 
-    /// <returns>False: the instance must be asked.</returns>
+    /// <summary>Opens a file under a lease. Returns false if a request to the server is needed.</summary>
     public async Task<bool> TryOpenAsync(Handle handle)
     {
         var node = handle.File.Node;
@@ -85,7 +85,7 @@ internal sealed class LeasedOpens(MountParts parts)
         }
     }
 
-    /// <summary>The instance has allowed an open, by requests that followed this question.</summary>
+    /// <summary>Records an open that the server allowed, so that later opens can reuse the check.</summary>
     public void Note(Handle handle, Question asked)
     {
         var node = handle.File.Node;
@@ -134,12 +134,12 @@ internal sealed class LeasedOpens(MountParts parts)
         }
         catch (EosException refused) when (refused.Why != Errno.NoNetwork)
         {
-            batch.Credit = int.MinValue; // each open says what is wrong, if anything is
+            batch.Credit = int.MinValue; // Stop prefetching; the individual opens report any error.
         }
     }
 
     /// <summary>
-    /// Adds the bytes that neither the gateway's node nor the kernel has. Else the open downloads them.
+    /// Downloads data that is neither inline nor cached by the kernel. On failure, the open downloads it.
     /// </summary>
     private async Task<Redirect> DownloadAsync(Redirect file, EosClient caller)
     {
@@ -170,7 +170,7 @@ internal sealed class LeasedOpens(MountParts parts)
         }
     }
 
-    /// <summary>That file, and those that follow it in the listing and were not opened under the lease.</summary>
+    /// <summary>Selects the given file and the following ones that were not yet opened under the lease.</summary>
     private List<string> ChooseNames(Node directory, string first, EosClient caller, int count)
     {
         var entries = parts.Listings.EntriesOf(directory).Where(IsSmall).ToList();
@@ -193,12 +193,12 @@ internal sealed class LeasedOpens(MountParts parts)
         ];
     }
 
-    /// <summary>The last batch of a directory.</summary>
+    /// <summary>The most recent prefetch batch of a directory.</summary>
     private sealed class Batch
     {
         public int Credit { get; set; } = FirstCredit;
 
-        /// <summary>Null: there was none yet.</summary>
+        /// <summary>The request that fetched the batch, or null if nothing was fetched yet.</summary>
         public Question? Asked { get; set; }
 
         public Dictionary<string, Redirect> Files { get; set; } = [];

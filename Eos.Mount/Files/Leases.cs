@@ -4,36 +4,35 @@ using static Eos.Api.LeaseProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>A question to the instance, by which its answer is dated.</summary>
-/// <param name="AskedAt">A <see cref="NodeTable.Tick"/>.</param>
+/// <summary>Records who sent a request and when, which determines the age of its response.</summary>
+/// <param name="AskedAt">The logical time, from <see cref="NodeTable.Tick"/>.</param>
 internal sealed record Question(EosClient Caller, long AskedAt, Instant Sent);
 
-/// <summary>The instance has answered that a name has a node.</summary>
-/// <param name="Parent">Null: the node is the top.</param>
+/// <summary>Records that the server resolved a name to a node.</summary>
+/// <param name="Parent">The parent directory, or null for the mount's root.</param>
 internal sealed record Sighting(Question Asked, Node? Parent, string Name);
 
 /// <summary>
-/// The leases of a mount. What it has seen of a directory stays true until that is recalled, but only as far as the
-/// last renewal can tell: so nothing is believed for longer than <see cref="MountOptions.Cache"/> after that, also
-/// when the mount is paused or cut off. While leases are binding, changes wait for their recall, so they also answer
-/// opens.
+/// Manages the directory leases of a mount. Cached data stays valid until its lease is recalled, but at most for
+/// <see cref="MountOptions.Cache"/> after the last renewal, even if the mount is paused or disconnected. With binding
+/// leases, changes wait for the recall, so opens can also be served from the cache.
 /// </summary>
 internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 {
     private const int MaxHeld = 50_000,
         MaxPositions = 64;
 
-    /// <summary>Rights change without a recall too: tokens end, and users leave groups.</summary>
+    /// <summary>The max age of cached data. Permissions can change without a recall, as when a token expires.</summary>
     private static readonly TimeSpan LongestSighting = TimeSpan.FromSeconds(45);
 
-    /// <summary>A lease on a directory that is being changed would only delay the next change.</summary>
+    /// <summary>How long after a change a directory is not leased, since a lease would delay the next change.</summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<ulong, Held> _held = [];
     private readonly HashSet<ulong> _toTake = [];
     private readonly HashSet<ulong> _toGiveUp = [];
 
-    /// <summary>The last answers of this epoch: what is asked after that tick is at least as new as that.</summary>
+    /// <summary>Recent positions in this epoch. A request sent after a tick reflects at least its position.</summary>
     private readonly List<(long Tick, ulong Position)> _positions = [];
 
     private ulong _epoch;
@@ -42,28 +41,28 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     private Instant? _knownAt;
     private long _doubtedAt;
 
-    /// <summary>Asks for a renewal before the next regular one.</summary>
+    /// <summary>A callback that requests an early renewal.</summary>
     public Action Hurry { get; set; } = () => { };
 
     /// <inheritdoc cref="Terms.IsBinding"/>
     public bool AreBinding { get; private set; }
 
-    /// <summary>The next renewal gives up leases.</summary>
+    /// <summary>Whether the next renewal releases leases.</summary>
     public bool AreEnding => _toGiveUp.Count > 0;
 
-    /// <summary>The tick at which this mount has last changed anything.</summary>
+    /// <summary>The logical time of the last change by this mount.</summary>
     public long ChangedAt { get; private set; }
 
     /// <inheritdoc cref="Renewed.HasOpenState"/>
     public bool HasOpenState { get; set; }
 
-    /// <summary>When a lease was last of use, or would have been.</summary>
+    /// <summary>The last time that a lookup used a lease or could have used one.</summary>
     public Instant WantedAt { get; private set; } = clock.Now;
 
-    /// <summary>Comes before the request.</summary>
+    /// <summary>Creates the timestamp for a request. Call this method before sending the request.</summary>
     public Question Ask(EosClient caller) => new(caller, nodes.Tick(), clock.Now);
 
-    /// <summary>How long the kernel may believe a node by leases; null: not at all.</summary>
+    /// <summary>Returns how long leases allow the kernel to cache a node, or null if they do not cover it.</summary>
     public TimeSpan? LifeOf(Node node, EosClient caller)
     {
         WantedAt = clock.Now;
@@ -76,7 +75,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             : null;
     }
 
-    /// <summary>The same for an answer about the names of a directory, and about the files that have them.</summary>
+    /// <summary>Returns how long a lease covers a response about a directory's entries, or null if none does.</summary>
     public TimeSpan? LifeOf(Node directory, Question asked, EosClient caller)
     {
         var now = WantedAt = clock.Now;
@@ -85,8 +84,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         return life is { Ticks: > 0 } && isGood && Covers(directory, asked) ? life : null;
     }
 
-    /// <summary>Whether an answer about a directory's names or files includes all acknowledged changes.</summary>
-    /// <param name="isOfNames">It grants no access to a file, so a later request may have confirmed the path.</param>
+    /// <summary>Checks whether a response about a directory's entries reflects all acknowledged changes.</summary>
+    /// <param name="isOfNames">True if no file access is granted, so a later request may confirm the path.</param>
     public bool IsCurrent(Node directory, Question asked, EosClient caller, bool isOfNames = false) =>
         LifeOf(directory, asked, caller) is not null
         && AreBinding
@@ -97,9 +96,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             || (isOfNames && directory.Reached is { } later && later.Caller == caller && CoversPath(directory, later))
         );
 
-    /// <summary>Takes all leases that <see cref="IsCurrent"/> needs for an answer that was found by its path.</summary>
-    /// <param name="isUrgent">More such requests are likely to follow at once.</param>
-    /// <returns>False: the directory is not leased.</returns>
+    /// <summary>Acquires all leases that <see cref="IsCurrent"/> needs for a response to a request by path.</summary>
+    /// <param name="isUrgent">Whether similar requests are likely to follow immediately.</param>
+    /// <returns>False if the directory is not leased.</returns>
     public bool TakePath(Node directory, Question asked, bool isUrgent)
     {
         if (!Take(directory, asked) || !HasOpenState)
@@ -115,7 +114,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         return true;
     }
 
-    /// <summary>How long an answer is still young enough without a lease; null: it is not.</summary>
+    /// <summary>Returns how long a response may still be cached without a lease, or null if it has expired.</summary>
     public TimeSpan? YouthOf(Question? asked, EosClient caller) =>
         asked?.Caller == caller
         && asked.AskedAt > Math.Max(ChangedAt, _doubtedAt)
@@ -123,7 +122,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             ? rest
             : null;
 
-    /// <summary>Takes leases for what the instance has said of a node under its newest name.</summary>
+    /// <summary>Acquires the leases that cover a response about a node under its newest name.</summary>
     public void Note(Node node, Question asked)
     {
         if (!See(node, asked))
@@ -135,19 +134,19 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             Take(node, asked);
     }
 
-    /// <summary>The answer to a change by this mount has described the node. No lease covers that.</summary>
+    /// <summary>Records a node's state from the response to this mount's own change, which no lease covers.</summary>
     public void NoteOwn(Node node, EosClient caller)
     {
         node.ChangedAt = clock.Now;
         See(node, Ask(caller));
     }
 
-    /// <summary>Takes the lease that covers an answer about a directory.</summary>
-    /// <returns>Whether the mount has it, or is about to ask for it.</returns>
+    /// <summary>Acquires the lease that covers a response about a directory.</summary>
+    /// <returns>Whether the lease is held or will be requested.</returns>
     public bool Take(Node directory, Question asked) =>
         !(AreBinding && asked.Sent < directory.ChangedAt + QuietTime) && Take(directory.Stored.Id, directory, asked);
 
-    /// <summary>This mount changes a file, or a directory or its names. It needs no recall.</summary>
+    /// <summary>Awaits a change by this mount and releases the directory's lease, which avoids a recall.</summary>
     public async Task ChangingAsync(Node node, Task change)
     {
         if (AreBinding && DirectoryOf(node) is { } leased && _held.ContainsKey(leased.Stored.Id))
@@ -167,7 +166,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             if (DirectoryOf(node) is { } directory)
                 GiveUp(directory);
             else if (!node.IsRemoved)
-                Doubt(); // its directory is not known
+                Doubt(); // The parent directory is unknown.
         }
 
         static Node? DirectoryOf(Node node) =>
@@ -176,10 +175,10 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             : null;
     }
 
-    /// <summary>Something has turned out to be stale before its recall came: all is asked for again.</summary>
+    /// <summary>Invalidates all cached responses, because one proved stale before its recall arrived.</summary>
     public void Doubt() => _doubtedAt = nodes.Tick();
 
-    /// <summary>To be followed by <see cref="Accept"/>.</summary>
+    /// <summary>Builds the next renewal request. Pass its response to <see cref="Accept"/>.</summary>
     public Renewal NextRenewal(ulong mount, string place)
     {
         var taken = Drain(_toTake).ConvertAll(directory => new Lease(directory, _held[directory].Position));
@@ -195,7 +194,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         }
     }
 
-    /// <param name="sentAt">When the renewal left.</param>
+    /// <param name="sentAt">The time at which the renewal was sent.</param>
     public void Accept(Terms terms, Instant sentAt)
     {
         if (terms.Epoch != _epoch)
@@ -224,7 +223,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         _answered = _number;
     }
 
-    /// <param name="directory">Null: it is the lease on the configuration.</param>
+    /// <param name="directory">The leased directory, or null for the lease on the configuration.</param>
     private bool Take(ulong id, Node? directory, Question asked)
     {
         if (_held.ContainsKey(id))
@@ -251,7 +250,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     private bool Covers(ulong id, Question asked) =>
         _held.GetValueOrDefault(id) is { } held && held.AskedAt <= asked.AskedAt && held.SentIn <= _answered;
 
-    /// <returns>False: it has no name here, or something newer was seen.</returns>
+    /// <summary>Records a lookup. Returns false if the node has no known name or a newer lookup exists.</summary>
     private bool See(Node node, Question asked)
     {
         if (node.Sighting?.Asked.AskedAt > asked.AskedAt)
@@ -279,10 +278,10 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             _toGiveUp.Add(directory);
     }
 
-    /// <summary>It covers what was asked for at that tick or later.</summary>
+    /// <summary>A lease that covers requests sent at or after <c>AskedAt</c>.</summary>
     private sealed record Held(Node? Directory, long AskedAt, ulong Position)
     {
-        /// <summary>The number of the renewal that has told the node of it.</summary>
+        /// <summary>The sequence number of the renewal that reported the lease to the server.</summary>
         public ulong SentIn { get; set; } = ulong.MaxValue;
     }
 }

@@ -7,26 +7,26 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Entries of a directory, without hidden ones.</summary>
-/// <param name="Next">The name after which the next page begins; null: this is the last.</param>
+/// <summary>One page of a directory listing, without hidden entries.</summary>
+/// <param name="Next">The name after which the next page starts, or null for the last page.</param>
 internal sealed record ListedPage(Question Asked, ImmutableArray<Entry> Entries, string? Next);
 
 /// <summary>
-/// Pages of directories that were listed lately. They answer listings while a lease covers them, and lookups also while
-/// they are young. A directory in which name after name is looked up is listed ahead.
+/// Caches recently listed directory pages. They serve listings while a lease covers them, and also serve lookups within
+/// the cache lifetime. A directory that receives repeated lookups is listed in advance.
 /// </summary>
 internal sealed class Listings(Leases leases)
 {
     private const int MaxEntries = 50_000,
         MaxPerDirectory = MaxEntries / 4;
 
-    /// <summary>A page is fetched for so many lookups, which bounds the work that may be of no use.</summary>
+    /// <summary>The number of lookups that triggers the prefetch of one page. It limits speculative work.</summary>
     private const int LookupsForPage = 2;
 
     private readonly OrderedDictionary<Node, Known> _known = [];
     private int _entries;
 
-    /// <summary>The page behind a name. The caller deals with ESTALE.</summary>
+    /// <summary>Returns the page that starts after a name. The caller must handle ESTALE.</summary>
     public async Task<ListedPage> ReadAsync(Node directory, string after, EosClient caller)
     {
         var kept = _known.GetValueOrDefault(directory)?.Pages.GetValueOrDefault(after);
@@ -49,14 +49,14 @@ internal sealed class Listings(Leases leases)
         return page;
     }
 
-    /// <returns>Null: no page that can be believed has the name. It may still exist.</returns>
+    /// <summary>Returns a cached entry, or null if no valid page has the name. The name may still exist.</summary>
     public (Entry Entry, Question Asked, TimeSpan Life)? Find(Node directory, string name, EosClient caller) =>
         _known.GetValueOrDefault(directory)?.Names.GetValueOrDefault(name) is ({ } entry, var asked)
         && (LeaseOn(directory, entry, asked, caller) ?? leases.YouthOf(asked, caller)) is { } life
             ? (entry, asked, life)
             : null;
 
-    /// <summary>Whether the name is known not to exist, with all acknowledged changes.</summary>
+    /// <summary>Checks whether the name is known not to exist, taking all acknowledged changes into account.</summary>
     public bool IsMissing(Node directory, string name, EosClient caller)
     {
         if (_known.GetValueOrDefault(directory) is not { } known)
@@ -77,7 +77,7 @@ internal sealed class Listings(Leases leases)
         return after is null && EntryRoles.OfName(name).IsListed() && EosPath.CheckName(name) is null;
     }
 
-    /// <summary>A request of its own has not found the name.</summary>
+    /// <summary>Caches a negative lookup result.</summary>
     public void NoteMissing(Node directory, string name, Question asked)
     {
         if (!leases.TakePath(directory, asked, isUrgent: true))
@@ -95,15 +95,15 @@ internal sealed class Listings(Leases leases)
         MakeRoom();
     }
 
-    /// <summary>The entries that were listed last, however old.</summary>
+    /// <summary>Returns the cached entries of a directory, regardless of their age.</summary>
     public IEnumerable<Entry> EntriesOf(Node directory) =>
         _known.GetValueOrDefault(directory)?.Pages.Values.SelectMany(page => page.Entries) ?? [];
 
-    /// <summary>How long a lease lets the kernel believe a listed entry, if it covers that.</summary>
+    /// <summary>Returns how long a lease allows the kernel to cache an entry, or null if no lease covers it.</summary>
     public TimeSpan? LeaseOn(Node directory, Entry entry, Question asked, EosClient caller) =>
         entry.Kind == EntryKind.Directory || entry.IsSpread ? null : leases.LifeOf(directory, asked, caller);
 
-    /// <summary>A name was found by a request of its own.</summary>
+    /// <summary>Counts a lookup that needed a request to the server.</summary>
     public void CountLookup(Node directory, Question asked)
     {
         var known = KnownOf(directory);
@@ -112,7 +112,7 @@ internal sealed class Listings(Leases leases)
         known.Lookups++;
     }
 
-    /// <summary>Fetches the first page that is missing, if lookups have earned it.</summary>
+    /// <summary>Prefetches the first missing page if there have been enough lookups.</summary>
     public Task ReadAheadAsync(Node directory, EosClient caller)
     {
         if (_known.GetValueOrDefault(directory) is not { } known || leases.YouthOf(known.FirstLookup, caller) is null)
@@ -137,7 +137,7 @@ internal sealed class Listings(Leases leases)
             }
             catch (EosException)
             {
-                known.Lookups = int.MinValue; // he may not list it; a lookup says what else is wrong
+                known.Lookups = int.MinValue; // The caller may not list the directory; lookups report other errors.
             }
         }
     }
@@ -152,7 +152,7 @@ internal sealed class Listings(Leases leases)
         return _known[directory] = new Known();
     }
 
-    /// <summary>A page that is fetched again ends all of its directory: later ones may begin at other names.</summary>
+    /// <summary>Caches a page. A refetch drops the directory's other pages, as boundaries may have moved.</summary>
     private void Keep(Node directory, string after, ListedPage page)
     {
         var known = KnownOf(directory);
@@ -173,7 +173,7 @@ internal sealed class Listings(Leases leases)
         MakeRoom();
     }
 
-    /// <summary>The directories that came first go, until a quarter of the room is free.</summary>
+    /// <summary>Evicts the oldest directories from a full cache until a quarter of it is free.</summary>
     private void MakeRoom()
     {
         if (_entries <= MaxEntries)
@@ -194,17 +194,17 @@ internal sealed class Listings(Leases leases)
 
     private sealed class Known
     {
-        /// <summary>By the name after which each begins.</summary>
+        /// <summary>The pages, keyed by the name after which each starts.</summary>
         public Dictionary<string, ListedPage> Pages { get; set; } = [];
 
         public Dictionary<string, (Entry? Entry, Question Asked)> Names { get; set; } = [];
 
-        /// <summary>Its entries and pages, and one for itself.</summary>
+        /// <summary>The number of entries and pages, plus one for the directory.</summary>
         public int Size { get; set; } = 1;
 
         public Question? FirstLookup { get; set; }
 
-        /// <summary>Those since the last page, while the first is young.</summary>
+        /// <summary>The number of lookups since the last prefetch, within one cache lifetime.</summary>
         public int Lookups { get; set; }
 
         public Task Reading { get; set; } = Task.CompletedTask;

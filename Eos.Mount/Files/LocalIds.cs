@@ -4,14 +4,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// Shows the files of a user of the instance as those of the Unix account that has mounted with his login. The kernel
-/// and programs such as git compare owners with the ids of their process.
+/// Maps the Eos user whose login the mount uses to the local Unix account that mounted it. The kernel and programs such
+/// as git compare file owners with the ids of the process.
 /// </summary>
 internal sealed record LocalIds(Owner Stored, Owner Local)
 {
     public static readonly LocalIds Same = new(default, default);
 
-    /// <summary>Same, unless the client has a login of `eos login` and serves one user.</summary>
+    /// <summary>Reads the mapping. Ids are mapped only for a single-user mount that uses <c>eos login</c>.</summary>
     public static async Task<LocalIds> ReadAsync(Client.EosClient client, bool allowsOthers)
     {
         if (allowsOthers || !LoginText.IsOne(client.Claim.Token))

@@ -4,35 +4,35 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>How a mount is wanted.</summary>
-/// <param name="Folder">Where on this machine.</param>
+/// <summary>The options of a mount.</summary>
+/// <param name="Folder">The local mount point.</param>
 internal sealed record MountOptions(string Folder)
 {
-    /// <summary>The directory of the instance that shows there.</summary>
+    /// <summary>The Eos directory to mount.</summary>
     public string Path { get; init; } = "/eos";
 
-    /// <summary>Other users may enter, and act as themselves.</summary>
+    /// <summary>Whether other users may access the mount, under their own identities.</summary>
     public bool AllowsOthers { get; init; }
 
-    /// <summary>The kernel judges by the mode bits of each file, before the instance judges by its rules.</summary>
+    /// <summary>Whether the kernel also enforces each file's mode bits, before the server applies its rules.</summary>
     public bool ChecksModes { get; init; }
 
     public bool IsReadOnly { get; init; }
 
-    /// <summary>The kernel runs no programs from the mount.</summary>
+    /// <summary>Whether programs cannot be run from the mount (<c>noexec</c>).</summary>
     public bool ForbidsPrograms { get; init; }
 
-    /// <summary>How long the kernel believes names and attributes.</summary>
+    /// <summary>How long the kernel caches names and attributes.</summary>
     public TimeSpan Cache { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The local folder for bytes that are not committed.</summary>
+    /// <summary>The local directory for uncommitted data.</summary>
     public string Spool { get; init; } = "/var/tmp";
 }
 
-/// <summary>What all requests of one mount work with.</summary>
-/// <param name="Mount">A random number, by which the instance tells its locks from those of others.</param>
-/// <param name="Client">Of the user who has mounted.</param>
-/// <param name="Log">Takes a line about a failure.</param>
+/// <summary>The services and state that all request handlers of a mount share.</summary>
+/// <param name="Mount">A random id by which the server distinguishes this mount's locks.</param>
+/// <param name="Client">The client of the user who created the mount.</param>
+/// <param name="Log">Logs an error message.</param>
 internal sealed record MountParts(
     ulong Mount,
     MountOptions Options,
@@ -61,7 +61,7 @@ internal sealed record MountParts(
 
     public Unanswered Unanswered { get; } = new(Journal, Channel, Mount);
 
-    /// <summary>Asks once for a change of a name in the directory of a request.</summary>
+    /// <summary>Sends a change of a name in the request's directory, so that it takes effect only once.</summary>
     public async Task<IFinal> ChangeNameAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
     {
         var parent = Nodes[request.Node];
@@ -74,7 +74,7 @@ internal sealed record MountParts(
         return await asking;
     }
 
-    /// <summary>What has changed so far outlives this worker.</summary>
+    /// <summary>Writes all state changes to the journal, so that they survive this worker.</summary>
     public void Save()
     {
         NodeRow.NoteChanged(Nodes, Journal);
@@ -82,7 +82,7 @@ internal sealed record MountParts(
     }
 
     /// <summary>
-    /// Looks up the new path of a directory through the kernel, which only then tells it to `getcwd`.
+    /// Looks up a directory's new path through the kernel, which makes <c>getcwd</c> return that path.
     /// </summary>
     private void ShowMove(string path)
     {

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <param name="Mode">As the program has asked for it.</param>
+/// <param name="Mode">The mode that the program requested, before the umask is applied.</param>
 internal sealed record UnnamedFile(uint Mode, uint Umask)
 {
     public Dictionary<string, string> Attributes { get; } = [];
@@ -20,81 +20,81 @@ internal sealed class Node(ulong id, Entry stored)
         FileType = 0x8000,
         LinkType = 0xa000;
 
-    /// <summary>Without the bit by which directories pass on attributes: programs take it for set-group-ID.</summary>
+    /// <summary>The exposed mode bits. The attribute inheritance bit would be mistaken for set-group-ID.</summary>
     public const uint PermissionBits = 0x3ff;
 
-    /// <summary>No instance counts that far.</summary>
+    /// <summary>The first id for unnamed files, far above any id that the server assigns.</summary>
     public const ulong UnnamedIds = 1ul << 62;
 
     public ulong Id => id;
 
-    /// <summary>What the instance has last said of it.</summary>
+    /// <summary>The last entry received from the server.</summary>
     public Entry Stored { get; set; } = stored;
 
-    /// <summary>The <see cref="NodeTable.Tick"/> at which that was asked for.</summary>
+    /// <summary>The <see cref="NodeTable.Tick"/> at which <see cref="Stored"/> was requested.</summary>
     public long AskedAt { get; set; }
 
-    /// <summary>The tick at which the kernel was last asked to forget it.</summary>
+    /// <summary>The logical time at which the kernel was last asked to evict the node.</summary>
     public long ShedAt { get; set; }
 
-    /// <summary>It is among <see cref="NodeTable.Changed"/>.</summary>
+    /// <summary>Whether the node is queued in <see cref="NodeTable.Changed"/>.</summary>
     public bool IsChanged { get; set; }
 
-    /// <summary>The last answer about it that leases may cover.</summary>
+    /// <summary>The last lookup of the node that a lease may cover.</summary>
     public Sighting? Sighting { get; set; }
 
-    /// <summary>Of a directory: the last request that has found it by its path.</summary>
+    /// <summary>For a directory, the last request that resolved it by path.</summary>
     public Question? Reached { get; set; }
 
-    /// <summary>Of a directory: when this mount has last changed it, or heard of a change.</summary>
+    /// <summary>For a directory, the time of the last change that this mount made or was notified of.</summary>
     public Instant? ChangedAt { get; set; }
 
-    /// <summary>Of a file: the last open for reading that the instance has allowed.</summary>
+    /// <summary>For a file, the last open for reading that the server allowed.</summary>
     public CheckedOpen? Checked { get; set; }
 
-    /// <summary>What <c>access</c> was allowed, and the oldest question that has shown a part of it.</summary>
+    /// <summary>The rights that <c>access</c> checks have confirmed, and the oldest of those requests.</summary>
     public (Question Asked, MountProtocol.Rights Rights)? Allowed { get; set; }
 
-    /// <summary>How often the kernel was told of it, less what it has forgotten.</summary>
+    /// <summary>The kernel's lookup count for the node.</summary>
     public ulong Lookups { get; set; }
 
-    /// <summary>When the kernel was last told of it.</summary>
+    /// <summary>The time at which the node was last returned to the kernel.</summary>
     public Instant LookedUpAt { get; set; }
 
-    /// <summary>Null: the kernel knows it by its newest name only.</summary>
+    /// <summary>An earlier name that the kernel may still cache, or null if there is none.</summary>
     public FormerName? FormerName { get; set; }
 
-    /// <summary>Its names, the newest last. Only a file with hard links has several.</summary>
+    /// <summary>The node's names, newest last. Only a file with hard links has several.</summary>
     public List<(Node Parent, string Name)> Names { get; } = [];
 
-    /// <summary>Its whole path, if it is the top or was found by its number; else null.</summary>
+    /// <summary>The full path if the node is the mount's root or was located by id, otherwise null.</summary>
     public string? Place { get; set; }
 
-    /// <summary>Null: nobody else has renamed it, as far as is known.</summary>
+    /// <summary>The state of a rename by another client, or null if no such rename was detected.</summary>
     public LostName? LostName { get; set; }
 
-    /// <summary>The file that an upload of this mount may have put in its place.</summary>
+    /// <summary>The id of the file with which an upload by this mount may have replaced the node.</summary>
     public FileId? Successor { get; set; }
 
-    /// <summary>This mount has removed its last name.</summary>
+    /// <summary>Whether the node's last name has been removed.</summary>
     public bool IsRemoved { get; set; }
 
-    /// <summary>The version of which the kernel may have bytes; null: they are not to be trusted.</summary>
+    /// <summary>The version whose data the kernel may have cached, or null if the cached data is invalid.</summary>
     public Entry? Cached { get; set; }
 
-    /// <summary>The kernel has not read <see cref="Cached"/> to its end.</summary>
+    /// <summary>Whether the kernel has not yet read <see cref="Cached"/> to the end.</summary>
     public bool IsUnread { get; set; }
 
-    /// <summary>Null: no request uses its bytes, and no program has it open.</summary>
+    /// <summary>The open file, or null if no program or request uses the node's data.</summary>
     public OpenFile? Open { get; set; }
 
-    /// <summary>The name under which this mount has created the file; null: it has not.</summary>
+    /// <summary>The name under which this mount created the file, or null if it did not.</summary>
     public string? CreatedAs { get; set; }
 
-    /// <summary>It was opened with O_TMPFILE, and only this mount has it.</summary>
+    /// <summary>Whether the file was created with O_TMPFILE and exists only in this mount.</summary>
     public bool IsUnnamed => Stored.Id == UnnamedIds + id;
 
-    /// <summary>What such a file gets when it is linked. Null: it is none, or another worker has created it.</summary>
+    /// <summary>The attributes to apply when an O_TMPFILE file is linked; null for other or inherited files.</summary>
     public UnnamedFile? Unnamed { get; set; }
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
@@ -102,7 +102,7 @@ internal sealed class Node(ulong id, Entry stored)
     public FuseAttributes Attributes =>
         Open?.Changes is { } changes ? changes.Over(AttributesOf(Stored, IsRemoved)) : AttributesOf(Stored, IsRemoved);
 
-    /// <summary>Files and directories are numbered apart, so they get odd and even inodes.</summary>
+    /// <summary>Returns an odd inode for a file and an even one for a directory, since their ids overlap.</summary>
     public static ulong InodeOf(Entry entry) =>
         entry.Kind == EntryKind.Directory ? entry.Id * 2 : (FileInodeOf(entry) * 2) + 1;
 
@@ -117,7 +117,7 @@ internal sealed class Node(ulong id, Entry stored)
             _ => entry.Special.Type is 0x1000 or 0x2000 or 0x6000 or 0xc000 ? entry.Special.Type : FileType,
         };
 
-    /// <summary>Whether both have the same bytes for certain.</summary>
+    /// <summary>Checks whether two entries are certain to have the same content.</summary>
     public static bool IsSameVersion(Entry? one, Entry other) =>
         one is not null
         && one.Id == other.Id

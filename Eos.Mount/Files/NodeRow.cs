@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>A <see cref="Node"/> in the journal.</summary>
+/// <summary>The journal record of a <see cref="Node"/>.</summary>
 internal sealed record NodeRow(
     Entry Stored,
     ulong Lookups,
@@ -47,7 +47,7 @@ internal sealed record NodeRow(
         )
     );
 
-    /// <summary>Tells the journal of the nodes that have changed since the last call.</summary>
+    /// <summary>Adds the nodes that have changed since the last call to the journal.</summary>
     public static void NoteChanged(NodeTable nodes, Journal journal)
     {
         while (nodes.Changed.TryDequeue(out var node))
@@ -60,7 +60,7 @@ internal sealed record NodeRow(
         }
     }
 
-    /// <summary>The nodes of the last worker.</summary>
+    /// <summary>Restores the node table of the previous worker.</summary>
     public static NodeTable Inherit(Journal journal)
     {
         var rows = journal.Inherited(Table.Nodes, Codec);

@@ -1,8 +1,8 @@
 namespace Eos.Mount;
 
 /// <summary>
-/// Has the kernel forget the oldest names when it knows too many. By itself it does that only when the whole machine is
-/// short of memory, and each name costs memory here too.
+/// Makes the kernel evict the oldest names when too many are cached. The kernel does so by itself only under
+/// system-wide memory pressure, and each name also uses memory in this process.
 /// </summary>
 internal sealed class NodeShedder(MountParts parts)
 {
@@ -17,7 +17,7 @@ internal sealed class NodeShedder(MountParts parts)
         if (count <= MaxNodes || count == _lastCount || !_shedding.IsCompleted)
             return;
 
-        // before Linux 6.18 the kernel would drop a directory that is in use too, and programs take it for removed
+        // Before Linux 6.18, the kernel would also evict directories in use, which then appear to be removed.
         var canPrune = parts.Channel.TryPrune([]);
         var oldest = parts
             .Nodes.All.Where(node => node.Open is null && (canPrune || !node.IsDirectory))
@@ -30,7 +30,7 @@ internal sealed class NodeShedder(MountParts parts)
 
         if (canPrune)
         {
-            // a directory is in use until its entries have gone, which are younger
+            // Evict the newest nodes first, because a directory stays in use until its entries are evicted.
             ulong[] ids = [.. oldest.Select(node => node.Id).OrderDescending()];
             _shedding = Task.Run(() => parts.Channel.TryPrune(ids));
             return;

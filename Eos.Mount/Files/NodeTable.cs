@@ -4,12 +4,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>The nodes that the kernel knows, their names, and where they are in the instance.</summary>
+/// <summary>Tracks the nodes that the kernel references, with their names and Eos paths.</summary>
 internal sealed class NodeTable
 {
     public const ulong TopId = 1;
 
-    /// <summary>As deep as the instance goes. Renames elsewhere can make a circle of the names here.</summary>
+    /// <summary>The server's max path depth. It stops cycles that remote renames can create in cached names.</summary>
     private const int MaxDepth = 4096;
 
     private readonly Dictionary<ulong, Node> _byId = [];
@@ -21,7 +21,7 @@ internal sealed class NodeTable
 
     public NodeTable(Status top) => NoteChange(_byId[TopId] = new Node(TopId, top.Entry) { Place = top.Path });
 
-    /// <param name="nodes">Those of the last worker.</param>
+    /// <param name="nodes">The nodes inherited from the previous worker.</param>
     public NodeTable(IEnumerable<Node> nodes)
     {
         foreach (var node in nodes.OrderBy(node => node.Id))
@@ -36,10 +36,10 @@ internal sealed class NodeTable
 
     public LocalIds Ids { get; set; } = LocalIds.Same;
 
-    /// <summary>The nodes of which the journal has an older state.</summary>
+    /// <summary>The nodes whose journal records are out of date.</summary>
     public Queue<Node> Changed { get; } = [];
 
-    /// <summary>The tick at which this mount has last removed or renamed a name.</summary>
+    /// <summary>The logical time at which this mount last removed or renamed a name.</summary>
     public long NamesChangedAt { get; private set; }
 
     public Node Top => _byId[TopId];
@@ -50,7 +50,7 @@ internal sealed class NodeTable
 
     public static EosException Gone() => new(Errno.Stale, "the file was removed or replaced");
 
-    /// <summary>A number that orders questions and changes, so that no late answer undoes a newer one.</summary>
+    /// <summary>Advances the logical clock, which keeps a late response from overwriting newer state.</summary>
     public long Tick() => ++_ticks;
 
     public Node? Find(ulong id) => _byId.GetValueOrDefault(id);
@@ -62,7 +62,7 @@ internal sealed class NodeTable
         node.IsChanged = true;
     }
 
-    /// <summary>An upload of this mount may put that file in the node's place.</summary>
+    /// <summary>Records the id of the file with which an upload by this mount may replace the node.</summary>
     public void Expect(Node node, FileId? successor)
     {
         node.Successor = successor;
@@ -73,7 +73,7 @@ internal sealed class NodeTable
 
     public Node? Find(Entry entry) => _byInode.GetValueOrDefault(Node.InodeOf(entry));
 
-    /// <summary>The kernel is about to be told that this name has that entry.</summary>
+    /// <summary>Adds or updates the node for an entry that is about to be returned to the kernel.</summary>
     public Node Add(Node parent, string name, Entry entry, long askedAt)
     {
         if (!_byInode.TryGetValue(Node.InodeOf(entry), out var node) || HasRetired(node, parent, name))
@@ -83,14 +83,14 @@ internal sealed class NodeTable
             _byInode[Node.InodeOf(entry)] = node;
         }
 
-        node.IsRemoved = false; // it has come back from the recycle bin
+        node.IsRemoved = false; // The file may have been restored from the recycle bin.
         Learn(node, entry, askedAt);
         Name(node, parent, name);
         CountLookup(node);
         return node;
     }
 
-    /// <summary>The kernel is about to be told of the node, under its newest name.</summary>
+    /// <summary>Increments the lookup count of a node that is about to be returned to the kernel.</summary>
     public void CountLookup(Node node)
     {
         node.Lookups++;
@@ -98,7 +98,7 @@ internal sealed class NodeTable
         NoteChange(node);
     }
 
-    /// <summary>The kernel is about to be told of a file that only this mount has.</summary>
+    /// <summary>Adds a node for an O_TMPFILE file that is about to be returned to the kernel.</summary>
     public Node AddUnnamed(EntryAttributes attributes)
     {
         var entry = new Entry("", EntryKind.File, Node.UnnamedIds + ++_lastId, attributes, 0, 0, Checksum.None);
@@ -123,7 +123,7 @@ internal sealed class NodeTable
             _byName.Remove(name);
     }
 
-    /// <summary>Takes what the instance has said, unless something newer is known.</summary>
+    /// <summary>Updates a node with an entry from the server, unless its cached entry is newer.</summary>
     public void Learn(Node node, Entry entry, long askedAt)
     {
         if (askedAt < node.AskedAt)
@@ -138,7 +138,7 @@ internal sealed class NodeTable
         node.AskedAt = askedAt;
     }
 
-    /// <summary>This mount has removed the name, or put something else there.</summary>
+    /// <summary>Records that this mount has removed or replaced a name.</summary>
     public void Remove(Node parent, string name)
     {
         NamesChangedAt = Tick();
@@ -153,8 +153,8 @@ internal sealed class NodeTable
             Learn(node, node.Stored with { OtherLinks = node.Stored.OtherLinks - 1 }, Tick());
     }
 
-    /// <summary>Moves the name when the instance has. Until then, paths through it may be wrong.</summary>
-    /// <param name="wasSent">The last worker may have moved it already.</param>
+    /// <summary>Moves a cached name after the server renames it. Until then, paths through it may be wrong.</summary>
+    /// <param name="wasSent">Whether the previous worker may already have performed the rename.</param>
     public async Task RenameAsync(
         Task rename,
         (Node Parent, string Name) from,
@@ -188,10 +188,10 @@ internal sealed class NodeTable
         }
     }
 
-    /// <summary>Ends with the renames that this mount has under way now.</summary>
+    /// <summary>Waits for the renames that this mount currently has in progress.</summary>
     public Task AwaitRenamesAsync() => Task.WhenAll(_renames);
 
-    /// <summary>Null: it has no name that is known here.</summary>
+    /// <summary>Returns the Eos path of a node, or null if the node has no known name.</summary>
     public static string? PathOf(Node node)
     {
         var names = new Stack<string>();
@@ -205,7 +205,7 @@ internal sealed class NodeTable
         return names.Count == 0 ? node.Place : Join(node.Place, string.Join('/', names));
     }
 
-    /// <summary>The directories above a node, up to the top. Null: not all are known.</summary>
+    /// <summary>Returns a node's ancestors up to the mount's root, or null if some are unknown.</summary>
     public static List<Node>? AncestorsOf(Node node)
     {
         var above = new List<Node>();
@@ -216,7 +216,7 @@ internal sealed class NodeTable
 
     public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";
 
-    /// <summary>Another client has removed or replaced the file.</summary>
+    /// <summary>Records that another client has removed or replaced the file.</summary>
     public void MarkRemoved(Node node)
     {
         NoteFormerName(node);
@@ -224,7 +224,7 @@ internal sealed class NodeTable
         (node.Place, node.IsRemoved) = (null, true);
     }
 
-    /// <summary>The node was found elsewhere than its names say.</summary>
+    /// <summary>Replaces a node's cached names with the path at which it was found.</summary>
     public void Put(Node node, string place)
     {
         NoteFormerName(node);
@@ -232,7 +232,7 @@ internal sealed class NodeTable
         node.Place = place;
     }
 
-    /// <summary>It has this name, which is now its newest.</summary>
+    /// <summary>Adds a name to a node as its newest name.</summary>
     public void Name(Node node, Node parent, string name)
     {
         if (node.Names is [.., var newest] && newest != (parent, name))
@@ -248,7 +248,7 @@ internal sealed class NodeTable
             _byName[(parent, name)] = node;
     }
 
-    /// <returns>The node that had the name; null: none.</returns>
+    /// <summary>Removes a name and returns the node that had it, or null if there was none.</summary>
     public Node? Unname((Node Parent, string Name) name)
     {
         if (!_byName.Remove(name, out var node))
@@ -266,8 +266,8 @@ internal sealed class NodeTable
     }
 
     /// <summary>
-    /// A file that has become a version, or lies in a recycle bin, gets another node there: programs that know it by
-    /// its old name must not write into it.
+    /// Checks whether a file has become a version or moved to a recycle bin. Such a file gets a new node, so that
+    /// programs that use its old name cannot write to it.
     /// </summary>
     private bool HasRetired(Node node, Node parent, string name) =>
         !node.IsDirectory && Find(parent, name) != node && IsRetired(PathOf(parent)) && !IsRetired(PathOf(node));

@@ -7,12 +7,12 @@ using Eos.Wire;
 namespace Eos.Mount;
 
 /// <summary>
-/// The bytes of a file that programs have open: those of the instance, and over them the changes that are not
-/// committed. All descriptors of one mount share it. Its methods are called in a turn of <see cref="Turns"/>.
+/// Combines the stored data of an open file with its uncommitted changes. All of the mount's descriptors for the file
+/// share one instance. Callers of its methods must hold <see cref="Turns"/>.
 /// </summary>
 internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
 {
-    /// <summary>An open file up to this size is copied here before this mount removes it.</summary>
+    /// <summary>The max size, in bytes, of an open file that is copied locally before this mount removes it.</summary>
     private const ulong MaxCopied = 1 << 30;
 
     private const int PieceSize = 1 << 20;
@@ -23,7 +23,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         r => (MessageKind)r.UInt(1)
     );
 
-    /// <summary>The stored bytes of a file that was removed.</summary>
+    /// <summary>A local copy of the stored data of a removed file.</summary>
     private Spool? _remains;
 
     public Node Node => node;
@@ -34,24 +34,24 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
 
     public FileHold Hold => field ??= new FileHold(this, parts);
 
-    /// <summary>Descriptors, and requests that use it without one.</summary>
+    /// <summary>The number of descriptors, plus the requests that use the file without one.</summary>
     public int Users { get; set; }
 
-    /// <summary>Those of the descriptors that may read.</summary>
+    /// <summary>The readers of the descriptors that are open for reading.</summary>
     public List<StoredReader> Readers { get; } = [];
 
-    /// <summary>Null: all is committed.</summary>
+    /// <summary>The uncommitted changes, or null if there are none.</summary>
     public Changes? Changes { get; private set; }
 
-    /// <summary>It needs nothing of the instance.</summary>
+    /// <summary>Whether all data is available without the server.</summary>
     public bool HasAllBytes => _remains is not null || node.Stored.Size == 0 || Changes?.Kept == 0;
 
     public long Length => Changes?.LengthOver(node.Stored.Size) ?? (long)node.Stored.Size;
 
-    /// <summary>Where the next append goes.</summary>
+    /// <summary>The offset of the next append.</summary>
     public long End => Changes is { AreAppends: true, Written.End: > 0 and var end } ? end : Length;
 
-    /// <summary>Gives the files that are open what the last worker had of them.</summary>
+    /// <summary>Restores the state of open files from the previous worker.</summary>
     public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
     {
         foreach (var (id, changes) in Changes.Inherit(parts))
@@ -59,7 +59,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             if (open.TryGetValue(id, out var file))
                 file.Changes = changes;
             else
-                changes.Dispose(); // of a request that comes again
+                changes.Dispose(); // The kernel resends the request that made these changes.
         }
 
         foreach (var (id, spool) in parts.Journal.Inherited(Table.Remains, RemainsCodec))
@@ -75,7 +75,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         parts.Spools.FreeInherited();
     }
 
-    /// <returns>How many bytes; less than wanted only at the end.</returns>
+    /// <returns>The number of bytes read, which is less than requested only at the end of the file.</returns>
     public async Task<int> ReadAsync(StoredReader reader, long offset, Memory<byte> into)
     {
         var count = 0;
@@ -96,18 +96,18 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         return count;
     }
 
-    /// <summary>Begins the download, so that the reader gets this version though it is replaced soon.</summary>
+    /// <summary>Starts the download, so that the reader gets this version even if the file is replaced soon.</summary>
     public Task BeginReadingAsync(StoredReader reader) =>
         RepeatAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
 
-    /// <summary>Comes before <see cref="Write"/>.</summary>
-    /// <param name="offset">Null: the end of the file.</param>
-    /// <exception cref="EosException">EDQUOT: the file may not grow that far.</exception>
+    /// <summary>Checks the quota and prepares the file for <see cref="Write"/>.</summary>
+    /// <param name="offset">The offset of the write, or null for an append.</param>
+    /// <exception cref="EosException">The new size exceeds the quota (EDQUOT).</exception>
     public async Task AdmitAsync(EosClient writer, long? offset, long count)
     {
-        // more appends would make those that may be in the file already look different
+        // Further appends would make it impossible to recognize those that may already be stored.
         var areDoubted = Changes is { AreAppends: true, Doubt: not null };
-        if (areDoubted || (Changes is not null && Changes.Writer != writer)) // each stores by his own rights
+        if (areDoubted || (Changes is not null && Changes.Writer != writer)) // Commit as each writer.
             await CommitAsync();
 
         await Hold.AdmitAsync(writer, () => (offset ?? End) + count);
@@ -117,11 +117,11 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         ChangesOf(writer).Write(isAppend ? End : offset, bytes, isAppend);
 
     /// <summary>
-    /// Stored bytes are cut at once: a later commit would also cut what others have written meanwhile. Only a truncate
-    /// to 0 may wait for the new bytes, so that a rewrite that fails leaves the old ones. The caller has just asked
-    /// the instance about the file.
+    /// Truncates the file, whose entry the caller has just refreshed. Stored data is truncated immediately, since a
+    /// later commit would also discard newer writes by others. Only a truncate to 0 may wait for the new data, so that
+    /// a failed rewrite keeps the old content.
     /// </summary>
-    /// <param name="mayWait">A descriptor is open, whose `close` commits.</param>
+    /// <param name="mayWait">Whether a descriptor is open whose <c>close</c> will commit.</param>
     public async Task TruncateAsync(EosClient writer, long length, bool mayWait)
     {
         await AdmitAsync(writer, length, 0);
@@ -132,7 +132,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             await CommitLastAsync(hadChanges);
     }
 
-    /// <summary>Makes the file at least so long. It comes after <see cref="AdmitAsync"/>.</summary>
+    /// <summary>Extends the file to at least the given length. Call <see cref="AdmitAsync"/> first.</summary>
     public async Task ExtendAsync(EosClient writer, long length)
     {
         if (length <= Length)
@@ -144,7 +144,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             await CommitLastAsync(hadChanges);
     }
 
-    /// <summary>Commits a change before its call returns. If it is the only one, a failure undoes it.</summary>
+    /// <summary>Commits a change before its system call returns. A failure undoes it if it is the only one.</summary>
     public async Task CommitLastAsync(bool hadChanges)
     {
         try
@@ -158,14 +158,14 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         }
     }
 
-    /// <summary>Returns when the instance has all changes. After a failure they stay, and can be tried again.</summary>
+    /// <summary>Commits all changes to the server. After a failure, they are kept for a retry.</summary>
     public async Task CommitAsync()
     {
         if (Changes is not { } changes || (node.IsRemoved && !await Hold.IsRestoredAsync(changes.Writer)))
             return;
 
         changes.WaitingSince = SystemClock.Instance.Now;
-        if (changes is { HasLength: false, Written.Bytes: 0 }) // its one write has failed
+        if (changes is { HasLength: false, Written.Bytes: 0 }) // The only write has failed.
         {
             DropChanges();
             return;
@@ -179,7 +179,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         }
         catch (EosException) when (node.IsRemoved)
         {
-            return; // as on a local disk, its programs go on with a file that has no name
+            return; // As on a local disk, programs continue to use the unlinked file.
         }
 
         Hold.NoteCommit();
@@ -187,7 +187,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         if (isExact)
         {
             parts.Leases.NoteOwn(node, changes.Writer);
-            (node.Cached, node.IsUnread) = (node.Stored, false); // all its bytes have come through the kernel
+            (node.Cached, node.IsUnread) = (node.Stored, false); // All data passed through the kernel's cache.
         }
 
         DropChanges();
@@ -196,7 +196,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
             await CompleteAsync(changes.Writer, settings, isExact);
     }
 
-    /// <summary>Copies the stored bytes here, so that programs can go on when the last name is removed.</summary>
+    /// <summary>Copies the stored data locally, so that programs can continue after the last name is removed.</summary>
     public async Task KeepBytesAsync()
     {
         DropRemains();
@@ -250,7 +250,7 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         );
     }
 
-    /// <summary>Sends the deferred settings that the commit has not taken along.</summary>
+    /// <summary>Sends the deferred attributes that the commit did not apply.</summary>
     private async Task CompleteAsync(EosClient writer, FileSettings settings, bool isKnown)
     {
         if (!isKnown)

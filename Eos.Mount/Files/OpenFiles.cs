@@ -5,32 +5,30 @@ using static Eos.Api.MountProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>One `open` of a program.</summary>
+/// <summary>The file handle for one <c>open</c> call.</summary>
 internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool Writes)
 {
     public EosClient Client => Reader.Client;
 
-    /// <summary>None: a request uses the file without a descriptor.</summary>
+    /// <summary>The access rights, which are empty if a request uses the file without a descriptor.</summary>
     public Rights Rights => (File.Readers.Contains(Reader) ? Rights.Read : default) | (Writes ? Rights.Write : default);
 
-    /// <summary>The journal has it.</summary>
+    /// <summary>Whether the handle is recorded in the journal.</summary>
     public bool IsNoted { get; set; }
 }
 
-/// <summary>
-/// The open files of a mount. It commits those that wait long or fill the spool, and renews locks and holds.
-/// </summary>
+/// <summary>Tracks the open files of a mount, commits old or large changes, and renews locks and tickets.</summary>
 internal sealed class OpenFiles(MountParts parts)
 {
-    /// <summary>With more bytes in the spool, writers wait for commits.</summary>
+    /// <summary>The number of spooled bytes above which writers wait for a commit.</summary>
     private const long MaxSpooled = 1 << 30;
 
     private const int MaxRanges = 65_536;
 
-    /// <summary>As long as Linux keeps written pages from a disk.</summary>
+    /// <summary>The max time before changes are committed, which matches the writeback delay of Linux.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
 
-    /// <summary>Other writers are to find a file empty soon, if its own writer is not busy filling it.</summary>
+    /// <summary>The idle time after which a truncate to 0 is committed, so that other writers see it.</summary>
     private static readonly TimeSpan MaxIdleTruncate = TimeSpan.FromMilliseconds(500);
 
     private readonly HashSet<OpenFile> _files = [];
@@ -40,7 +38,7 @@ internal sealed class OpenFiles(MountParts parts)
 
     public Handle this[ulong id] => _handles[id];
 
-    /// <summary>Null: it is closed.</summary>
+    /// <summary>Returns the handle, or null if it is closed.</summary>
     public Handle? Find(ulong id) => _handles.GetValueOrDefault(id);
 
     public Handle Open(Node node, EosClient client, OpenFlags flags)
@@ -49,7 +47,7 @@ internal sealed class OpenFiles(MountParts parts)
         return Add(++_lastId, node, client, !flags.HasFlag(OpenFlags.WriteOnly), writes);
     }
 
-    /// <summary>The kernel is about to be told of it.</summary>
+    /// <summary>Journals a handle that is about to be returned to the kernel.</summary>
     public void Note(Handle handle)
     {
         var reads = handle.File.Readers.Contains(handle.Reader);
@@ -58,14 +56,14 @@ internal sealed class OpenFiles(MountParts parts)
         handle.IsNoted = true;
     }
 
-    /// <summary>Opens what the last worker had open.</summary>
-    /// <returns>The work that follows from it.</returns>
+    /// <summary>Reopens the files that the previous worker had open.</summary>
+    /// <returns>The tasks that reclaim their locks.</returns>
     public List<Task> Inherit()
     {
         foreach (var (id, row) in parts.Journal.Inherited(Table.Handles, Row.Codec))
         {
             _lastId = Math.Max(_lastId, id);
-            if (parts.Nodes.Find(row.Node) is not { } node) // its program has closed it, and the kernel waits no more
+            if (parts.Nodes.Find(row.Node) is not { } node) // The file was closed in the meantime.
             {
                 parts.Journal.Remove(Table.Handles, id);
                 continue;
@@ -82,7 +80,7 @@ internal sealed class OpenFiles(MountParts parts)
     }
 
     /// <summary>
-    /// The instance can't judge rights to a file that is gone. Its caller must have it open so already, or be alone.
+    /// Checks access to a removed file locally: the caller must have it open with that access, or be its only user.
     /// </summary>
     public void RequireAlikeOpen(OpenFile file, EosClient caller, bool reads, bool writes, Handle? asking = null)
     {
@@ -96,7 +94,7 @@ internal sealed class OpenFiles(MountParts parts)
             throw new EosException(Errno.AccessDenied, "the file was removed, and another user has it open");
     }
 
-    /// <summary>Beside a writer, readers can't rely on the bytes that came with their open.</summary>
+    /// <summary>Gets tickets for readers if the file has a writer, which may invalidate their inline data.</summary>
     public async Task HoldForReadersAsync(OpenFile file)
     {
         if (file.Users == 1 || file.Node.IsRemoved || !_handles.Values.Any(one => one.File == file && one.Writes))
@@ -106,7 +104,7 @@ internal sealed class OpenFiles(MountParts parts)
             await file.Hold.OpenAsync(reader.Client, Rights.Read);
     }
 
-    /// <summary>Nobody is told of a failure here: a program hears it from `close`, which comes before.</summary>
+    /// <summary>Closes a handle. Errors are only logged, as the preceding <c>close</c> reports them.</summary>
     public async Task CloseAsync(Handle handle)
     {
         var file = handle.File;
@@ -139,7 +137,7 @@ internal sealed class OpenFiles(MountParts parts)
         file.Dispose();
     }
 
-    /// <summary>Runs something in the file's turn, whether a program has it open or not.</summary>
+    /// <summary>Runs an action under the file's mutex, whether or not a program has the file open.</summary>
     public async Task UseAsync(Node node, EosClient client, Func<OpenFile, Task> use)
     {
         var handle = Add(++_lastId, node, client, reads: false, writes: false);
@@ -154,7 +152,7 @@ internal sealed class OpenFiles(MountParts parts)
         }
     }
 
-    /// <summary>Called in the file's turn before a write, so that a failure refuses that write.</summary>
+    /// <summary>Commits before a write if the spool is full, so errors fail that write. Requires the mutex.</summary>
     public async Task MakeRoomAsync(OpenFile file, int bytes)
     {
         if (file.Changes?.Written.All.Count >= MaxRanges)
@@ -167,7 +165,7 @@ internal sealed class OpenFiles(MountParts parts)
             await file.CommitAsync();
     }
 
-    /// <summary>Called in the file's turn when the spool's disk is full.</summary>
+    /// <summary>Commits files to free space when the spool's disk is full. Requires the file's mutex.</summary>
     public async Task EmptySpoolAsync(OpenFile file)
     {
         await file.CommitAsync();
@@ -175,7 +173,7 @@ internal sealed class OpenFiles(MountParts parts)
             await CommitAsync(other);
     }
 
-    /// <summary>What is due without a request.</summary>
+    /// <summary>Starts the periodic commits, renewals and checks that are due.</summary>
     public IEnumerable<Task> Tend() =>
         [
             .. _files
@@ -190,17 +188,17 @@ internal sealed class OpenFiles(MountParts parts)
             .. RenewHolds(hold => hold.NeedsRenewal),
         ];
 
-    /// <summary>Leases are about to end, so the instance must know the files that were opened under them.</summary>
+    /// <summary>Reports the files that were opened under leases to the server, before those leases end.</summary>
     public Task ReportOpensAsync() => Task.WhenAll(RenewHolds(hold => hold.IsUnreported));
 
-    /// <summary>The mount ends: what programs have written is stored, and their locks end.</summary>
+    /// <summary>Commits all changes and releases all locks when the mount stops.</summary>
     public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
 
     private static bool IsOverdue(OpenFile file) =>
         file is { Turns.IsFree: true, Node.IsRemoved: false, Changes: { } changes }
         && (SystemClock.Instance.Now - changes.WaitingSince > LongestWait || HasIdleTruncate(changes));
 
-    /// <summary>A commit that has failed since the last change is not tried again for this reason.</summary>
+    /// <summary>Checks whether a deferred truncate is due, unless a commit failed since the last change.</summary>
     private static bool HasIdleTruncate(Changes changes) =>
         changes.Emptied is not null
         && changes.Modified >= changes.WaitingSince

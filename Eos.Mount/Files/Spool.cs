@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>The spool files of a mount. The supervisor holds each too, and a few empty ones are used again.</summary>
-/// <param name="inherited">What the last worker has left.</param>
+/// <summary>Manages a mount's spool files, which the supervisor also holds, and reuses a few empty ones.</summary>
+/// <param name="inherited">The descriptors that the previous worker left.</param>
 internal sealed class Spools(
     string folder,
     SupervisorLink supervisor,
@@ -16,7 +16,7 @@ internal sealed class Spools(
     private readonly Stack<Spool> _free = new();
     private MessageKind _last = inherited.Keys.Append(MessageKind.FirstSpool).Max();
 
-    /// <summary>A sparse local file without a name, which leaves nothing when the mount ends.</summary>
+    /// <summary>Creates an unlinked sparse file, which disappears when the mount exits.</summary>
     public static SafeFileHandle MakeFile(string folder)
     {
         var path = Path.Combine(folder, $"eos-mount-{Guid.NewGuid():n}");
@@ -35,11 +35,11 @@ internal sealed class Spools(
         return spool;
     }
 
-    /// <summary>One that a row of the journal names.</summary>
+    /// <summary>Returns the inherited spool file that a journal row refers to.</summary>
     public Spool Inherit(MessageKind id) =>
         inherited.Remove(id, out var file) ? new Spool(this, id, file) : throw new KeyNotFoundException($"spool {id}");
 
-    /// <summary>Gives back those that no row has named.</summary>
+    /// <summary>Frees the inherited spool files that no journal row refers to.</summary>
     public void FreeInherited()
     {
         foreach (var id in inherited.Keys.Where(id => id >= MessageKind.FirstSpool).ToList())
@@ -60,7 +60,7 @@ internal sealed class Spools(
     }
 }
 
-/// <summary>Bytes of one file. No saved row of the journal may name it when it is disposed.</summary>
+/// <summary>Holds local data of one file. Dispose it only when no saved journal row refers to it.</summary>
 internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) : IDisposable
 {
     public MessageKind Id => id;
@@ -79,7 +79,7 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
         }
     }
 
-    /// <summary>Of bytes that were written.</summary>
+    /// <summary>Reads a range that was written before.</summary>
     public void Read(long offset, Span<byte> into)
     {
         for (int done = 0, read; done < into.Length; done += read)

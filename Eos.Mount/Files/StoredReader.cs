@@ -8,12 +8,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// Reads the stored bytes of a file. While reads follow each other, they share one download, which keeps its version
-/// when the file is replaced.
+/// Reads the stored data of a file. Sequential reads share one download, which continues with the same version if the
+/// file is replaced.
 /// </summary>
 internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 {
-    /// <summary>A server that sends nothing for so long is left for another.</summary>
+    /// <summary>The time after which the reader fails over from an unresponsive server.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private Entry? _version;
@@ -23,13 +23,13 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     private long _position;
     private long _end;
 
-    /// <summary>How many bytes were read one after the other.</summary>
+    /// <summary>The number of bytes read sequentially.</summary>
     private long _run;
 
     public EosClient Client => client;
 
-    /// <summary>Opens the file at its name. The bytes of a small one may come with the answer.</summary>
-    /// <returns>How it is now. Null: it can't be read there, or another file has the name.</returns>
+    /// <summary>Opens the file by its path. The response may include the data of a small file.</summary>
+    /// <returns>The current entry, or null if the path is unreadable or refers to another file.</returns>
     public async Task<Entry?> TryOpenAsync()
     {
         try
@@ -47,13 +47,13 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         }
     }
 
-    /// <summary>Takes an open that was made ahead.</summary>
+    /// <summary>Uses the result of a prefetched open.</summary>
     public void Adopt(Redirect open) => (_version, _redirect) = (open.Entry, open);
 
-    /// <summary>One try to begin the download of the whole file.</summary>
+    /// <summary>Makes one attempt to start downloading the whole file.</summary>
     public Task BeginAsync(Retries retries) => RequestAsync(0, (long)node.Stored.Size, retries);
 
-    /// <summary>One try to read bytes that the node has. ESTALE: it must be located again.</summary>
+    /// <summary>Makes one attempt to read stored data. Fails with ESTALE if the node must be located again.</summary>
     public async Task ReadAsync(long offset, Memory<byte> into, Retries retries)
     {
         if (offset != _position)
@@ -93,7 +93,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             default
         );
 
-    /// <summary>Begins a download, unless all bytes have come with the open.</summary>
+    /// <summary>Starts a download, unless the open response contains all data.</summary>
     private async Task RequestAsync(long start, long end, Retries retries)
     {
         var version = node.Stored;
@@ -118,7 +118,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         }
         catch (TransferFault old) when (old.Why == Errno.Invalid || (known is not null && old.Why != Errno.TimedOut))
         {
-            throw NodeTable.Gone(); // it is shorter by now, or the capability has expired
+            throw NodeTable.Gone(); // The file has shrunk, or the capability has expired.
         }
 
         if (
@@ -138,8 +138,8 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         _end = end;
     }
 
-    /// <param name="isFresh">Else the server may have ended a download that rested, which is no fault.</param>
-    /// <returns>0: the download is to begin again.</returns>
+    /// <param name="isFresh">Whether the download is new. Servers may close idle ones without error.</param>
+    /// <returns>The number of bytes read, or 0 if the download must be restarted.</returns>
     private async Task<int> ReceiveAsync(Memory<byte> into, bool isFresh)
     {
         using var limit = new CancellationTokenSource(Timeout);

@@ -1,13 +1,13 @@
 namespace Eos.Mount;
 
-/// <summary>Lets requests take turns in the order of their coming. Belongs to the one thread of a mount.</summary>
+/// <summary>An asynchronous mutex that is granted in FIFO order. Use it only on the mount's scheduler.</summary>
 internal sealed class Turns
 {
     private Task _last = Task.CompletedTask;
 
     public bool IsFree => _last.IsCompleted;
 
-    /// <summary>The turn lasts until the result is disposed.</summary>
+    /// <summary>Acquires the mutex. Dispose the result to release it.</summary>
     public async Task<IDisposable> TakeAsync()
     {
         var before = _last;

@@ -4,24 +4,26 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>A directory was renamed elsewhere, and the kernel may still know it by its old name.</summary>
-/// <param name="Told">The threads that were sent to walk their paths again.</param>
+/// <summary>Records that another client renamed a directory whose old name the kernel may still cache.</summary>
+/// <param name="Told">The threads that have already received ESTALE to resolve their paths again.</param>
 internal sealed record LostName(Instant Until, HashSet<uint> Told);
 
 /// <summary>
-/// Asks about names in directories that another machine may have renamed or replaced. A program that is in one stays
-/// with it, and one that names its path means what has that path now. The kernel does not say which it is, but after
-/// ESTALE it walks the path again, once.
+/// Sends requests about names in directories that another machine may have renamed or replaced. A program's working
+/// directory must follow the rename, whereas a path must resolve to its current target. A FUSE request does not
+/// distinguish the two, but after ESTALE the kernel resolves the path once more.
 /// </summary>
 internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
 {
-    /// <summary>For a change or an open. In a directory that is gone the answer stays ESTALE.</summary>
+    /// <summary>Runs a change or an open in the given directories. Fails with ESTALE if one was removed.</summary>
     public Task<T> InAsync<T>(Node[] directories, FuseRequest request, Func<Task<T>> ask) =>
         FollowAsync(directories, request, ask, walksAgain: true);
 
     /// <summary>
-    /// `mkdir` and its like don't repeat their lookup. So that is refused only if the old path has the name too.
-    /// <returns>Null: the directory is at its path, and does not have the name.</returns>
+    /// Looks up a name. Calls such as <c>mkdir</c> do not retry their lookup, so it fails with ESTALE only if the name
+    /// also exists under the directory's old path.
+    /// </summary>
+    /// <returns>The status, or null if the directory has not moved and does not contain the name.</returns>
     public async Task<Status?> LookUpAsync(Node directory, string name, FuseRequest request)
     {
         var before = NodeTable.PathOf(directory);
@@ -62,7 +64,7 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
         }
     }
 
-    /// <summary>The directories from below the top down to these, as far as their names are known.</summary>
+    /// <summary>Returns the given directories and their known ancestors, top down, without the mount's root.</summary>
     private static List<Node> WaysTo(Node[] directories)
     {
         var ways = new List<Node>();
@@ -106,7 +108,7 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
         }
     }
 
-    /// <summary>From the top, so that those below the one that was renamed keep their names.</summary>
+    /// <summary>Locates directories top down, so that those below a renamed directory keep their names.</summary>
     private async Task LocateAsync(Node[] directories, FuseRequest request)
     {
         foreach (var directory in WaysTo(directories))
@@ -118,7 +120,7 @@ internal sealed class Walker(NodeTable nodes, Finder finder, TimeSpan cache)
             }
             catch (EosException gone) when (gone.Why == Errno.Stale && !directories.Contains(directory))
             {
-                // what lay in it may live on
+                // The ancestor was removed, but its former subdirectories may still exist.
             }
 
             if (wasNamed && directory.Names.Count == 0)

@@ -5,8 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Mount;
 
-/// <summary>What `stat` says.</summary>
-/// <param name="Mode">With the bits of the type.</param>
+/// <summary>The attributes that <c>stat</c> returns.</summary>
+/// <param name="Mode">The mode, including the file type bits.</param>
 internal sealed record FuseAttributes(
     ulong Inode,
     uint Mode,
@@ -25,12 +25,12 @@ internal sealed record FuseAttributes(
         Holes.Length == 0 ? Size : Size - (ulong)Api.Holes.Parse(Holes).Sum(hole => hole.End - hole.Start);
 }
 
-/// <summary>The body of an answer to the kernel. Its fields are written in the order of `linux/fuse.h`.</summary>
+/// <summary>Builds the body of a FUSE response. Fields are written in the order of <c>linux/fuse.h</c>.</summary>
 internal sealed class FuseAnswer
 {
     public const int EntrySize = 128;
 
-    /// <summary>Programs size their buffers by it.</summary>
+    /// <summary>The reported block size, which programs use to size their buffers.</summary>
     private const uint BlockSize = 128 << 10;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
@@ -49,15 +49,15 @@ internal sealed class FuseAnswer
         return this;
     }
 
-    /// <summary>`fuse_entry_out`: a name has this node.</summary>
-    /// <param name="life">How long the kernel believes it.</param>
+    /// <summary>Writes a <c>fuse_entry_out</c>.</summary>
+    /// <param name="life">How long the kernel may cache the entry.</param>
     public FuseAnswer Entry(ulong node, FuseAttributes attributes, TimeSpan life)
     {
         var (seconds, nanoseconds) = Split(life);
         return U64(node).U64(0).U64(seconds).U64(seconds).U32(nanoseconds).U32(nanoseconds).Add(attributes);
     }
 
-    /// <summary>`fuse_attr_out`.</summary>
+    /// <summary>Writes a <c>fuse_attr_out</c>.</summary>
     public FuseAnswer Attributes(FuseAttributes attributes, TimeSpan life)
     {
         var (seconds, nanoseconds) = Split(life);

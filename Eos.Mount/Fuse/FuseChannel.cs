@@ -6,10 +6,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>The descriptor of `/dev/fuse`: each read is one request, each write one answer or notice.</summary>
+/// <summary>Wraps <c>/dev/fuse</c>: each read is one request, each write a response or notification.</summary>
 internal sealed class FuseChannel(SafeFileHandle device)
 {
-    /// <summary>The most that one request writes: the kernel's 256 pages.</summary>
+    /// <summary>The max size of a write request, in bytes: the kernel's limit of 256 pages.</summary>
     public const int MaxWritten = 1 << 20;
 
     private const int InvalidateInode = 2,
@@ -18,10 +18,9 @@ internal sealed class FuseChannel(SafeFileHandle device)
         Prune = 9;
 
     /// <summary>
-    /// Of `FUSE_INIT`: locks of `fcntl`, O_TRUNC with the open, large writes, modes without the umask, locks of
-    /// `flock`, cached bytes expire
-    /// with the time of modification, listings with attributes, lookups in parallel, 256 pages, set-ID bits are cleared
-    /// here. Reads are not asynchronous, so they come in order.
+    /// The <c>FUSE_INIT</c> flags: POSIX_LOCKS, ATOMIC_O_TRUNC, BIG_WRITES, DONT_MASK, FLOCK_LOCKS, AUTO_INVAL_DATA,
+    /// DO_READDIRPLUS, PARALLEL_DIROPS, MAX_PAGES and HANDLE_KILLPRIV_V2. ASYNC_READ is off, so that reads arrive in
+    /// order.
     /// </summary>
     private const uint Features =
         (1 << 1)
@@ -41,10 +40,10 @@ internal sealed class FuseChannel(SafeFileHandle device)
 
     public delegate void AnswerWatcher(FuseRequest request, int code, ReadOnlySpan<byte> body);
 
-    /// <summary>Is called before the kernel gets an answer.</summary>
+    /// <summary>A callback that runs before each response is sent to the kernel.</summary>
     public AnswerWatcher? Answering { get; set; }
 
-    /// <summary>Answers the first request: agrees on version 7.33 of the protocol, and on its features.</summary>
+    /// <summary>Replies to <c>FUSE_INIT</c>, negotiating protocol version 7.33 and its features.</summary>
     public void Initialize()
     {
         const uint backgroundRequests = 64 | (48 << 16);
@@ -54,8 +53,8 @@ internal sealed class FuseChannel(SafeFileHandle device)
         request.Answer(answer.U32(backgroundRequests).U32(MaxWritten).U32(1).U32(256).Zeros(32));
     }
 
-    /// <summary>Blocks until a request comes. For one thread.</summary>
-    /// <returns>Null: the file system is unmounted, or that task has ended.</returns>
+    /// <summary>Blocks until a request arrives. Only one thread may call this method.</summary>
+    /// <returns>The request, or null if the file system was unmounted or <c>until</c> has completed.</returns>
     public FuseRequest? Receive(Task? until)
     {
         while (until is not { IsCompleted: true })
@@ -71,7 +70,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
                 return new FuseRequest(this, bytes, length);
             }
 
-            // ENOENT: the request was taken back
+            // ENOENT means that the kernel has withdrawn the request.
             if (
                 length == 0
                 || (Errno)Marshal.GetLastPInvokeError() is not (Errno.Interrupted or Errno.TryAgain or Errno.NoEntry)
@@ -82,10 +81,10 @@ internal sealed class FuseChannel(SafeFileHandle device)
         return null;
     }
 
-    /// <summary>The kernel sends again all that was read and not answered. False: it is older than Linux 6.9.</summary>
+    /// <summary>Makes the kernel resend all unanswered requests. Returns false before Linux 6.9.</summary>
     public bool TryResend() => Send(0, Resend, default);
 
-    /// <summary>The kernel drops those of the nodes that nobody uses. False: it is older than Linux 6.18.</summary>
+    /// <summary>Makes the kernel evict the given nodes if they are unused. Returns false before Linux 6.18.</summary>
     public bool TryPrune(ulong[] nodes) =>
         Send(
             0,
@@ -93,13 +92,13 @@ internal sealed class FuseChannel(SafeFileHandle device)
             new FuseAnswer().U32((uint)nodes.Length).Zeros(12).Add(MemoryMarshal.AsBytes(nodes.AsSpan())).Bytes
         );
 
-    /// <summary>The kernel asks for the attributes of the node when it needs them next.</summary>
+    /// <summary>Invalidates the kernel's cached attributes of a node.</summary>
     public void ExpireAttributes(ulong node) => Invalidate(node, -1);
 
-    /// <summary>The same for its bytes. That waits for reads under way, so another thread does it.</summary>
+    /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
     public Task ExpireBytesAsync(ulong node) => Task.Run(() => Invalidate(node, 0));
 
-    /// <summary>The kernel drops names and their nodes. That waits for requests in their directories.</summary>
+    /// <summary>Makes the kernel evict names and their nodes. This waits for requests in their directories.</summary>
     public Task ForgetNamesAsync(List<(ulong Parent, string Name)> names) =>
         Task.Run(() =>
         {
@@ -114,7 +113,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
             }
         });
 
-    /// <returns>False: the kernel does not wait for it any more.</returns>
+    /// <returns>False if the kernel is no longer waiting for the response.</returns>
     public unsafe bool Send(ulong request, int code, ReadOnlySpan<byte> body)
     {
         var header = stackalloc int[4] { 16 + body.Length, code, (int)request, (int)(request >> 32) };

@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Mount;
 
-/// <summary>One request of the kernel. Its fields are read in the order of `linux/fuse.h`.</summary>
+/// <summary>Parses a FUSE request. Fields are read in the order of <c>linux/fuse.h</c>.</summary>
 internal sealed class FuseRequest : IDisposable
 {
     private const ulong KillSignal = 1 << 8;
@@ -16,7 +16,7 @@ internal sealed class FuseRequest : IDisposable
     private readonly int _length;
     private int _at;
 
-    /// <param name="bytes">Of the shared pool.</param>
+    /// <param name="bytes">A buffer from the shared array pool, which the request returns when disposed.</param>
     public FuseRequest(FuseChannel channel, byte[] bytes, int length)
     {
         _channel = channel;
@@ -35,7 +35,7 @@ internal sealed class FuseRequest : IDisposable
 
     public ulong Number { get; }
 
-    /// <summary>The number without the bit that says that the kernel has sent it before.</summary>
+    /// <summary>The request id without the bit that marks a resent request.</summary>
     public ulong FirstNumber => Number & long.MaxValue;
 
     public ulong Node { get; }
@@ -46,7 +46,7 @@ internal sealed class FuseRequest : IDisposable
 
     public uint Pid { get; }
 
-    /// <summary>Asks the instance for the process. A request about a descriptor uses the client of its open.</summary>
+    /// <summary>The client for the calling process. Requests on a descriptor use the client of its open.</summary>
     public EosClient Caller
     {
         get => field ?? throw new InvalidOperationException($"{Opcode} has no caller");
@@ -55,10 +55,10 @@ internal sealed class FuseRequest : IDisposable
 
     public bool IsAnswered { get; private set; }
 
-    /// <summary>The caller has got a signal.</summary>
+    /// <summary>Whether the calling process has received a signal.</summary>
     public bool IsInterrupted { get; set; }
 
-    /// <summary>The signal ends the caller. The kernel tells only that there was one.</summary>
+    /// <summary>Whether the calling process is being killed. A FUSE interrupt does not identify the signal.</summary>
     public bool IsCallerKilled
     {
         get
@@ -73,7 +73,7 @@ internal sealed class FuseRequest : IDisposable
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                return false; // a process that this one can't see
+                return false; // The process has exited or is not visible.
             }
         }
     }
@@ -88,12 +88,12 @@ internal sealed class FuseRequest : IDisposable
         return this;
     }
 
-    /// <summary>Valid until the request is disposed.</summary>
+    /// <summary>Reads the next bytes. The result is valid until the request is disposed.</summary>
     public ReadOnlyMemory<byte> Take(int count) => _bytes.AsMemory(0, _length).Slice(Skip(count)._at - count, count);
 
     public string Name() => NameBytes.ToText(Take(_bytes.AsSpan(_at.._length).IndexOf((byte)0) + 1).Span[..^1]);
 
-    /// <returns>False: the kernel has not taken the answer, and knows nothing of what is in it.</returns>
+    /// <returns>False if the kernel did not accept the response, so that its contents have no effect.</returns>
     public bool Answer(ReadOnlySpan<byte> body = default) => Send(0, body);
 
     public bool Answer(FuseAnswer answer) => Send(0, answer.Bytes);

@@ -5,16 +5,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>Mounts and unmounts by `fusermount3`, which has the right to do that for ordinary users too.</summary>
+/// <summary>Mounts and unmounts through <c>fusermount3</c>, which also works for unprivileged users.</summary>
 internal static class Fusermount
 {
     private const string Type = "fuse.eos";
 
-    /// <summary>ENOTCONN: what the kernel answers when the process of a mount is gone.</summary>
+    /// <summary>ENOTCONN, which the kernel returns when a mount's process has exited.</summary>
     private const Errno NotConnected = (Errno)107;
 
-    /// <summary>Takes the place of a mount whose process has died.</summary>
-    /// <returns>The descriptor by which the kernel sends the requests.</returns>
+    /// <summary>Mounts a directory, replacing a mount whose process has died.</summary>
+    /// <returns>The <c>/dev/fuse</c> descriptor of the mount.</returns>
     public static async Task<SafeFileHandle> MountAsync(string folder, IEnumerable<string> options)
     {
         if (Libc.TryDirectory(folder) == NotConnected && IsMounted(folder))
@@ -40,13 +40,13 @@ internal static class Fusermount
         }
     }
 
-    /// <param name="isLazy">The mount leaves the tree at once, and ends when its last file is closed.</param>
+    /// <param name="isLazy">True to detach the mount now and end it when its last file is closed.</param>
     public static Task UnmountAsync(string folder, bool isLazy) =>
         IsMounted(folder)
             ? RunAsync([isLazy ? "-uz" : "-u", "--", folder], null)
             : throw new EosException(Errno.Invalid, $"{folder} is no mount of Eos");
 
-    /// <summary>Unmounts at once; logs why it can't.</summary>
+    /// <summary>Unmounts lazily and logs any error.</summary>
     public static async Task LeaveAsync(string folder, Action<string> log)
     {
         try
@@ -59,7 +59,7 @@ internal static class Fusermount
         }
     }
 
-    /// <summary>The path as the table of mounts has it. The folder itself is not touched: it may be dead.</summary>
+    /// <summary>Returns a path as the mount table lists it, without accessing a mount point that may be dead.</summary>
     public static string RealPathOf(string folder)
     {
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));

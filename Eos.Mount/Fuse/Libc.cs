@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>The calls of Linux that .NET does not offer, on machines of 64 bits.</summary>
+/// <summary>Wraps the system calls of 64-bit Linux that .NET does not expose.</summary>
 internal static unsafe partial class Libc
 {
     private const int UnixFamily = 1,
@@ -26,7 +26,7 @@ internal static unsafe partial class Libc
 
     private static bool WasInterrupted => (Errno)Marshal.GetLastPInvokeError() == Errno.Interrupted;
 
-    /// <summary>Two connected sockets. Programs that this one starts inherit the second.</summary>
+    /// <summary>Creates two connected sockets. Child processes inherit only the second.</summary>
     public static (SafeFileHandle Own, SafeFileHandle Inherited) SocketPair()
     {
         var pair = stackalloc int[2];
@@ -38,13 +38,13 @@ internal static unsafe partial class Libc
         return (new SafeFileHandle(pair[0], ownsHandle: true), new SafeFileHandle(pair[1], ownsHandle: true));
     }
 
-    /// <summary>Owns a descriptor that this process has inherited, and passes it on to none.</summary>
+    /// <summary>Takes ownership of an inherited descriptor and marks it close-on-exec.</summary>
     public static SafeFileHandle Adopt(int descriptor) =>
         Control(descriptor, SetDescriptorFlags, CloseOnExec) == 0
             ? new SafeFileHandle(descriptor, ownsHandle: true)
             : throw new EosException(Errno.Invalid, $"the descriptor {descriptor} is not open");
 
-    /// <summary>Up to eight bytes, and the descriptor that came with them. Null: the other end is closed.</summary>
+    /// <summary>Receives up to eight bytes and an optional descriptor. Returns null if the peer has closed.</summary>
     public static (ulong Data, SafeFileHandle? Descriptor)? Receive(SafeFileHandle socket)
     {
         ulong data = 0;
@@ -59,7 +59,7 @@ internal static unsafe partial class Libc
         return (data, message.ControlLength > 0 ? new SafeFileHandle(control.Descriptor, ownsHandle: true) : null);
     }
 
-    /// <summary>Does nothing if the other end is closed.</summary>
+    /// <summary>Sends eight bytes and an optional descriptor. Does nothing if the peer has closed.</summary>
     public static void Send(SafeFileHandle socket, ulong data, SafeFileHandle? descriptor)
     {
         var control = new DescriptorMessage((int)(descriptor?.DangerousGetHandle() ?? 0));
@@ -71,7 +71,7 @@ internal static unsafe partial class Libc
         GC.KeepAlive(descriptor);
     }
 
-    /// <summary>Whether a read would return within that time.</summary>
+    /// <summary>Waits until a descriptor is readable. Returns false on timeout.</summary>
     public static bool AwaitReadable(SafeFileHandle file, TimeSpan time)
     {
         var wanted = stackalloc int[2] { (int)file.DangerousGetHandle(), Readable };
@@ -81,13 +81,13 @@ internal static unsafe partial class Libc
         return ready > 0;
     }
 
-    /// <summary>A new file that only this user can open.</summary>
+    /// <summary>Creates a file that only the current user can open.</summary>
     public static SafeFileHandle CreatePrivate(string path) =>
         Open(path, NewForReadWrite | OpenCloseOnExec, 0x180) is >= 0 and var file
             ? new SafeFileHandle(file, ownsHandle: true)
             : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetLastPInvokeError());
 
-    /// <summary>Leaves the terminal and the pipes of whoever has started this process.</summary>
+    /// <summary>Detaches this process from its terminal and its standard streams.</summary>
     public static void Detach()
     {
         StartSession();
@@ -96,10 +96,10 @@ internal static unsafe partial class Libc
             Duplicate(nothing, standard);
     }
 
-    /// <summary>Writes a warning into the log of the system.</summary>
+    /// <summary>Writes a warning to the system log.</summary>
     public static void Log(string text) => SystemLog(28, "%s", text);
 
-    /// <summary>Why a path can't be opened as a directory; <see cref="Errno.None"/>: it can.</summary>
+    /// <summary>Tries to open a directory and returns the error, or <see cref="Errno.None"/> on success.</summary>
     public static Errno TryDirectory(string path)
     {
         var directory = OpenDirectory(path);
@@ -109,10 +109,10 @@ internal static unsafe partial class Libc
         return Errno.None;
     }
 
-    /// <summary>Only names a file, so that no device or pipe is opened. Invalid: there is none.</summary>
+    /// <summary>Opens a path with O_PATH, so no device or pipe is opened. The handle is invalid on failure.</summary>
     public static SafeFileHandle Pin(string path) => new(Open(path, OnlyPath | OpenCloseOnExec, 0), ownsHandle: true);
 
-    /// <summary>Null: it is no plain file.</summary>
+    /// <summary>Returns the owner's uid, or null if the file is not a regular file.</summary>
     public static uint? OwnerOfPlainFile(SafeFileHandle file)
     {
         const int ofDescriptor = 0x1000,
@@ -125,10 +125,10 @@ internal static unsafe partial class Libc
             : null;
     }
 
-    /// <summary>Gives this thread alone another effective uid. The C library's call would change all threads.</summary>
+    /// <summary>Sets the effective uid of this thread only. The libc wrapper would change all threads.</summary>
     public static bool TryBecome(uint uid) => SystemCall(IsArm ? 147 : 117, -1, (nint)uid, -1) == 0;
 
-    /// <summary>`KEYCTL_GET_PERSISTENT`, into the keyring of this thread.</summary>
+    /// <summary>Attaches the user's persistent keyring to this thread (<c>KEYCTL_GET_PERSISTENT</c>).</summary>
     public static bool HasPersistentKeyring(uint uid) => SystemCall(IsArm ? 219 : 250, 22, (nint)uid, -1) > 0;
 
     public static SafeFileHandle FileInMemory() => new(MakeInMemory("eos-mount", CloseOnExec), ownsHandle: true);

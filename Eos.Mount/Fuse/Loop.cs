@@ -1,8 +1,8 @@
 namespace Eos.Mount;
 
 /// <summary>
-/// Runs the work of a mount, one piece at a time. The thread that reads requests serves them itself while nothing else
-/// runs: to wake another costs more than most requests.
+/// Runs the tasks of a mount one at a time. While the scheduler is idle, the thread that reads requests runs them
+/// itself, because waking another thread costs more than most requests.
 /// </summary>
 internal sealed class Loop : TaskScheduler, IThreadPoolWorkItem
 {
@@ -10,15 +10,15 @@ internal sealed class Loop : TaskScheduler, IThreadPoolWorkItem
     private readonly Queue<Task> _waiting = new();
     private bool _isRunning;
 
-    /// <summary>The thread that runs the work now; 0: none.</summary>
+    /// <summary>The id of the thread that is running tasks, or 0 if there is none.</summary>
     private volatile int _runner;
 
     public override int MaximumConcurrencyLevel => 1;
 
-    /// <summary>Starts work from any thread, without running it there.</summary>
+    /// <summary>A factory that queues tasks from any thread without running them inline.</summary>
     public TaskFactory Tasks => field ??= new TaskFactory(this);
 
-    /// <summary>Runs it on this thread if nothing else runs, and then all that has come meanwhile.</summary>
+    /// <summary>Queues an action. If the scheduler is idle, drains the queue on the calling thread.</summary>
     public void Run(Action work)
     {
         bool isFree;

@@ -1,6 +1,6 @@
 namespace Eos.Mount;
 
-/// <summary>The requests of Linux's FUSE protocol that a mount serves. All others are answered ENOSYS.</summary>
+/// <summary>Specifies the FUSE requests that a mount supports. All others fail with ENOSYS.</summary>
 internal enum Opcode : uint
 {
     Lookup = 1,
@@ -42,7 +42,7 @@ internal enum Opcode : uint
     CreateUnnamed = 51,
 }
 
-/// <summary>The flags of `open(2)` that matter here. They are the same on x64 and arm64.</summary>
+/// <summary>Specifies the <c>open(2)</c> flags that a mount uses. Their values are the same on x64 and arm64.</summary>
 [Flags]
 internal enum OpenFlags : uint
 {

@@ -4,9 +4,9 @@ using Eos.Wire;
 
 namespace Eos.Mount;
 
-/// <summary>All that decides as whom a process acts.</summary>
-/// <param name="Own">Null: it has nothing to log in with, or that is not looked at.</param>
-/// <param name="Cache">Its tickets of Kerberos.</param>
+/// <summary>The ids and credentials that determine the identity of a process.</summary>
+/// <param name="Own">The process's own credentials, or null if it has none or they are not used.</param>
+/// <param name="Cache">The contents of the process's Kerberos ticket cache.</param>
 internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache)
 {
     public static readonly Shape<Login> Codec = new(
@@ -30,10 +30,10 @@ internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache
     );
 }
 
-/// <summary>As whom the instance is asked for a process.</summary>
-/// <param name="own">The client of the user who has mounted.</param>
-/// <param name="isTrusted">The instance lets that user act as others.</param>
-/// <param name="logins">Null: what processes have to log in with is not looked at.</param>
+/// <summary>Selects the client, and thus the identity, that is used for each process.</summary>
+/// <param name="own">The client of the user who created the mount.</param>
+/// <param name="isTrusted">Whether the instance allows that user to impersonate others.</param>
+/// <param name="logins">The clients for per-process credentials, or null if those are not used.</param>
 internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, OwnLogins? logins, ulong mount)
 {
     private readonly (uint Uid, uint Gid) _mounter = (Libc.Uid, Libc.Gid);
@@ -54,14 +54,14 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
         return client;
     }
 
-    /// <summary>The caller with one of its supplementary groups as the primary one, as after `newgrp`.</summary>
-    /// <returns>Null: the process is not in that group, or the mount does not vouch for its ids.</returns>
+    /// <summary>Returns a client with a supplementary group as its primary group, as after <c>newgrp</c>.</summary>
+    /// <returns>Null if the process is not in the group, or the mount does not impersonate it.</returns>
     public EosClient? InGroup(FuseRequest request, uint? gid) =>
         allowsOthers && isTrusted && gid is { } group && LoginOf(request.Caller).Own is null && IsIn(request.Pid, group)
             ? ClientOf(new Login(request.Uid, group, Own: null, []))
             : null;
 
-    /// <summary>By which the next worker gets such a client.</summary>
+    /// <summary>Returns the login from which the next worker can recreate a client.</summary>
     public Login LoginOf(EosClient client) =>
         _loginsOfClients.TryGetValue(client, out var login)
             ? login

@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Eos.Mount;
 
-/// <summary>Kerberos with the ticket cache of another user; .NET knows only that of this process.</summary>
+/// <summary>Authenticates with another user's Kerberos ticket cache. .NET supports only the process's own.</summary>
 internal static unsafe partial class Gssapi
 {
     private const string Library = "libgssapi_krb5.so.2";
 
     private const int ToInitiate = 1;
 
-    /// <summary>Of a status: the bits that tell of a failure.</summary>
+    /// <summary>The error bits of a GSSAPI major status.</summary>
     private const uint Failures = 0xffff0000;
 
     private static ReadOnlySpan<byte> Kerberos => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 1, 2, 2];
@@ -19,8 +19,8 @@ internal static unsafe partial class Gssapi
 
     public static bool IsInstalled { get; } = NativeLibrary.TryLoad(Library, out _);
 
-    /// <summary>A token for the service `host/HOST`. Null: the cache is of no use for that.</summary>
-    /// <param name="cache">The bytes of a cache file.</param>
+    /// <summary>Returns a token for the service <c>host/HOST</c>, or null if the cache is unusable.</summary>
+    /// <param name="cache">The contents of a ticket cache file.</param>
     public static byte[]? TicketFor(string host, byte[] cache)
     {
         using var copy = Libc.FileInMemory();
@@ -31,7 +31,7 @@ internal static unsafe partial class Gssapi
         var token = default(Bytes);
         var service = Encoding.UTF8.GetBytes($"host@{host}");
 
-        // without a keytab of its own, an empty cache would be filled from that of the machine
+        // Specify an empty keytab; otherwise an empty cache would be filled from the machine's keytab.
         fixed (
             byte* cacheKey = "ccache\0"u8,
                 cacheName = Encoding.UTF8.GetBytes($"FILE:/proc/self/fd/{copy.DangerousGetHandle()}\0"),
@@ -107,7 +107,7 @@ internal static unsafe partial class Gssapi
     [LibraryImport(Library, EntryPoint = "gss_release_cred")]
     private static partial uint ReleaseCredentials(out uint minor, nint* credentials);
 
-    /// <summary>A count and a pointer: how buffers, object ids and sets lie on little-endian machines.</summary>
+    /// <summary>A count and a pointer: the layout of GSSAPI buffers, OIDs and sets on little-endian machines.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private readonly struct Bytes(nint count, void* first)
     {

@@ -5,9 +5,8 @@ using Eos.Kernel;
 namespace Eos.Mount;
 
 /// <summary>
-/// Copies Kerberos ticket caches from the kernel's keyring or a KCM daemon into the format of a file. Both tell users
-/// by
-/// their effective uid, so each copy runs on a thread of its own that has the user's.
+/// Copies Kerberos ticket caches from the kernel keyring or a KCM daemon into the file format. Both identify users by
+/// effective uid, so each copy runs on a dedicated thread with the user's uid.
 /// </summary>
 internal static partial class KeptTickets
 {
@@ -25,14 +24,14 @@ internal static partial class KeptTickets
         WithContext(context => Marshal.PtrToStringUTF8(DefaultName(context))) ?? ""
     );
 
-    /// <summary>The user's cache by `krb5.conf`. Null: that is none of these kinds.</summary>
+    /// <summary>Returns the default cache from <c>krb5.conf</c>, or null unless it is a keyring or KCM.</summary>
     public static string? DefaultOf(uint uid) =>
         SystemDefault.Value.StartsWith(Keyring, StringComparison.Ordinal) ? $"{Keyring}{uid}"
         : SystemDefault.Value.StartsWith(Daemon, StringComparison.Ordinal) ? Daemon
         : null;
 
-    /// <summary>It may block.</summary>
-    /// <returns>Null: there are no tickets, or the name means a keyring of this process or of another user.</returns>
+    /// <summary>Reads a ticket cache. This method may block.</summary>
+    /// <returns>Null if there are no tickets, or the keyring belongs to this process or another user.</returns>
     public static byte[]? Read(string name, uint uid)
     {
         if (
@@ -82,7 +81,7 @@ internal static partial class KeptTickets
         return bytes;
     }
 
-    /// <summary>The library replaces the file that it writes, so that lies in a private directory.</summary>
+    /// <summary>Serializes a cache to a file, in a private directory because the library replaces the file.</summary>
     private static byte[]? Serialize(nint context, nint cache, nint principal)
     {
         var directory = Directory.CreateTempSubdirectory("eos-mount-");

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Clients for processes that log in by themselves. They never use the connection of the mount.</summary>
+/// <summary>Provides clients for processes with their own credentials. They never use the mount's connection.</summary>
 internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? timeout)
 {
     private const int MaxPerUser = 256;
@@ -16,7 +16,7 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
 
     public EosClient Nobody => field ??= Connect(_ => null);
 
-    /// <returns>Null: the process has nothing to log in with.</returns>
+    /// <summary>Reads the credentials of a process, or returns null if it has none.</summary>
     public static async Task<(ProcessLogin Login, byte[] Cache)?> ReadAsync(uint pid, uint uid)
     {
         var reading = Task.Run(() => ProcessLogin.Read(pid, uid));
@@ -30,7 +30,7 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
         }
     }
 
-    /// <summary>Closes the connections that neither a request nor an open file has used for a while.</summary>
+    /// <summary>Closes the connections that no request or open file has used recently.</summary>
     public async Task CloseUnusedAsync()
     {
         var now = BootClock.Instance.Now;
@@ -65,10 +65,10 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
         return client;
     }
 
-    /// <param name="Connection">Null: that of nobody is used.</param>
+    /// <param name="Connection">The session's own connection, or null to use the anonymous one.</param>
     private sealed record Session(EosClient? Connection)
     {
-        /// <summary>Lives as long as it is kept, or something that was opened by it.</summary>
+        /// <summary>The client, which stays alive while <see cref="Kept"/> or an open file references it.</summary>
         public WeakReference<EosClient> Client { get; } = new(null!);
 
         public EosClient? Kept { get; set; }

@@ -4,17 +4,17 @@ using Eos.Kernel;
 
 namespace Eos.Mount;
 
-/// <summary>What a process has to log in with. Empty: it has no such thing.</summary>
-/// <param name="CacheSum">Tells the contents of ticket caches apart.</param>
+/// <summary>The credentials of a process. An empty string means that the credential is absent.</summary>
+/// <param name="CacheSum">A hash of the contents of the ticket cache.</param>
 internal sealed record ProcessLogin(uint Uid, string Token, string Key, string CacheSum)
 {
     private const int LargestCache = 1 << 20;
 
-    /// <summary>The environment cannot be read while the process waits for this mount in a page fault.</summary>
+    /// <summary>The timeout for reading a process's environment, which a page fault on this mount blocks.</summary>
     private static readonly TimeSpan EnvironmentTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Reads its environment of the start, and its ticket cache of now. That may block.</summary>
-    /// <returns>Null: it has nothing.</returns>
+    /// <summary>Reads a process's initial environment and current ticket cache. This method may block.</summary>
+    /// <returns>Null if the process has no credentials.</returns>
     public static (ProcessLogin Login, byte[] Cache)? Read(uint pid, uint uid)
     {
         var variables = EnvironmentOf(pid);
@@ -48,7 +48,7 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
                 : null;
     }
 
-    /// <summary>ENOTSUP for a process that expects its files to be encrypted.</summary>
+    /// <summary>Fails with ENOTSUP if the process expects its files to be encrypted.</summary>
     public static async Task RequireNoSecretAsync(uint pid)
     {
         const string prefix = Encryption.SecretVariable + "=";
@@ -69,11 +69,11 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return []; // it has ended, or this process can't see it
+            return []; // The process has exited or is not visible.
         }
     }
 
-    /// <summary>The mount may read more than its caller: so only a plain file of the caller counts.</summary>
+    /// <summary>Reads only a regular file that the caller owns, since the mount may be more privileged.</summary>
     private static byte[]? ReadOwn(string path, uint uid)
     {
         using var place = Libc.Pin(path);

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>What a journal has rows of. Append only: a newer program reads what an older one has written.</summary>
+/// <summary>Specifies a journal table. Only append values, because newer workers read older journals.</summary>
 internal enum Table : ushort
 {
     Mount = 0,
@@ -23,8 +23,8 @@ internal enum Table : ushort
 }
 
 /// <summary>
-/// What the next worker must know, in a file in memory that the supervisor holds. Changes of rows are saved in batches,
-/// each whole or not at all. Belongs to the one thread of a mount.
+/// Stores the state that the next worker needs, in an in-memory file that the supervisor holds open. Row changes are
+/// saved in atomic batches. Use this class only on the mount's scheduler.
 /// </summary>
 internal sealed class Journal
 {
@@ -37,8 +37,8 @@ internal sealed class Journal
     private long _length;
     private long _compacted;
 
-    /// <param name="earlier">That of the last worker; null: this is the first.</param>
-    /// <param name="keep">Has the supervisor hold this file in place of the last one.</param>
+    /// <param name="earlier">The journal file of the previous worker, or null for the first worker.</param>
+    /// <param name="keep">Passes a new journal file to the supervisor, replacing the old one.</param>
     public Journal(SafeFileHandle? earlier, Action<SafeFileHandle> keep)
     {
         _keep = keep;
@@ -56,22 +56,22 @@ internal sealed class Journal
 
     public bool HasUnsaved => _batch.WrittenCount > 0;
 
-    /// <summary>The rows that the last worker has left.</summary>
+    /// <summary>Returns the rows of a table that the previous worker left.</summary>
     public Dictionary<ulong, T> Inherited<T>(Table table, Shape<T> codec) =>
         _inherited.Where(row => row.Key.Table == table).ToDictionary(row => row.Key.Id, row => codec.Decode(row.Value));
 
-    /// <summary>Frees their memory.</summary>
+    /// <summary>Frees the memory of the inherited rows.</summary>
     public void ForgetInherited() => _inherited = [];
 
     public void Put<T>(Table table, ulong id, Shape<T> codec, T row) => Add(table, id, Deed.Put, codec.Encode(row));
 
-    /// <summary>Adds to the repeated fields of a row.</summary>
+    /// <summary>Appends to the repeated fields of a row.</summary>
     public void Append<T>(Table table, ulong id, Shape<T> codec, T more) =>
         Add(table, id, Deed.Append, codec.Encode(more));
 
     public void Remove(Table table, ulong id) => Add(table, id, Deed.Remove, default);
 
-    /// <summary>From now on the changes outlive this process.</summary>
+    /// <summary>Writes the pending changes, so that they survive this process.</summary>
     public void Save()
     {
         if (!HasUnsaved)
@@ -82,7 +82,7 @@ internal sealed class Journal
             Rewrite(Replay(_file!));
     }
 
-    /// <summary>A batch that a dying process has not written to its end does not count.</summary>
+    /// <summary>Reads all rows, ignoring a last batch that was only partly written.</summary>
     private static Dictionary<(Table, ulong), ReadOnlyMemory<byte>> Replay(SafeFileHandle file)
     {
         var bytes = new byte[RandomAccess.GetLength(file)];

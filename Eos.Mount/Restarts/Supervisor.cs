@@ -6,11 +6,11 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Mount;
 
 /// <summary>
-/// Keeps a mount alive while its worker is replaced. It holds `/dev/fuse`, the journal and the spool files, and knows
-/// nothing of what is in them.
+/// Keeps a mount alive while its worker is replaced, by holding <c>/dev/fuse</c>, the journal and the spool files open.
+/// It does not interpret their contents.
 /// </summary>
-/// <param name="describe">Gives the worker's program, for the number of the socket that it inherits.</param>
-/// <param name="mounted">Is called once, when programs can use the folder.</param>
+/// <param name="describe">Returns a worker's start info, given the socket descriptor that it inherits.</param>
+/// <param name="mounted">Called once, when the mount is ready for use.</param>
 internal sealed class Supervisor(
     string folder,
     Func<nint, ProcessStartInfo> describe,
@@ -30,10 +30,10 @@ internal sealed class Supervisor(
     private bool _hasEnded;
     private int _failedStarts;
 
-    /// <summary>From any thread: the mount stores its changes, and ends.</summary>
+    /// <summary>Makes the mount commit its changes and exit. This method is thread-safe.</summary>
     public void Stop() => _isStopping = true;
 
-    /// <summary>From any thread: the program is started again, and takes over.</summary>
+    /// <summary>Starts a new worker that takes over from the current one. This method is thread-safe.</summary>
     public void Upgrade() => _wantsUpgrade = true;
 
     /// <returns>The exit code of the last worker.</returns>
@@ -60,8 +60,8 @@ internal sealed class Supervisor(
         }
     }
 
-    /// <summary>Hands the mount to a worker, and keeps what that sends until it dies.</summary>
-    /// <returns>The worker that waits to take over; null: none.</returns>
+    /// <summary>Hands the mount to a worker and stores the descriptors that it sends until it exits.</summary>
+    /// <returns>The worker that is waiting to take over, or null if there is none.</returns>
     private Worker? Follow(Worker worker)
     {
         foreach (var (kind, descriptor) in _kept)
@@ -111,7 +111,7 @@ internal sealed class Supervisor(
         _isAnnounced = true;
     }
 
-    /// <summary>A program that does not start leaves the old one at work.</summary>
+    /// <summary>Starts a new worker. If that fails, the old worker keeps running.</summary>
     private Worker? StartSuccessor(Worker old)
     {
         _wantsUpgrade = false;

@@ -3,27 +3,27 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Mount;
 
 /// <summary>
-/// What a supervisor and its worker say. A supervisor outlives upgrades, so no number changes its meaning. From
-/// <see cref="Device"/> on, a number names a descriptor: with one it is to be kept, without one to be closed.
+/// Specifies a supervisor or worker message. Supervisors outlive upgrades, so values must not change. Values from
+/// <see cref="Device"/> on identify a descriptor, which is stored if attached and closed otherwise.
 /// </summary>
 internal enum MessageKind : ulong
 {
-    /// <summary>The worker has started, and waits for the descriptors.</summary>
+    /// <summary>The worker has started and is waiting for the descriptors.</summary>
     Ready = 1,
 
     /// <summary>The supervisor has sent all descriptors.</summary>
     Begin = 2,
 
-    /// <summary>The worker answers the kernel.</summary>
+    /// <summary>The worker is serving FUSE requests.</summary>
     Serving = 3,
 
-    /// <summary>The worker is to make room for another.</summary>
+    /// <summary>The worker must exit so that another can take over.</summary>
     Leave = 4,
 
-    /// <summary>The worker is to store all changes, and to unmount.</summary>
+    /// <summary>The worker must commit all changes and unmount.</summary>
     Stop = 5,
 
-    /// <summary>The mount is over, and needs no other worker.</summary>
+    /// <summary>The mount has ended and needs no new worker.</summary>
     Ended = 6,
 
     Device = 16,
@@ -34,21 +34,21 @@ internal enum MessageKind : ulong
 /// <summary>One end of the socket between a supervisor and its worker.</summary>
 internal sealed class SupervisorLink(SafeFileHandle socket) : IDisposable
 {
-    /// <summary>The worker's end, by the number under which it has inherited it.</summary>
+    /// <summary>Creates the worker's end from the descriptor that it has inherited.</summary>
     public static SupervisorLink Inherit(int descriptor) => new(Libc.Adopt(descriptor));
 
-    /// <summary>Does nothing if the other end has died.</summary>
+    /// <summary>Sends a message. Does nothing if the peer has exited.</summary>
     public void Send(MessageKind kind, SafeFileHandle? descriptor = null) => Libc.Send(socket, (ulong)kind, descriptor);
 
-    /// <summary>Blocks. Null: the other end has died.</summary>
+    /// <summary>Blocks until a message arrives. Returns null if the peer has exited.</summary>
     public (MessageKind Kind, SafeFileHandle? Descriptor)? Receive() =>
         Libc.Receive(socket) is var (kind, descriptor) ? ((MessageKind)kind, descriptor) : null;
 
-    /// <summary>Whether <see cref="Receive"/> has something to say within that time.</summary>
+    /// <summary>Waits until <see cref="Receive"/> would not block. Returns false on timeout.</summary>
     public bool Await(TimeSpan time) => Libc.AwaitReadable(socket, time);
 
-    /// <summary>Of a worker: waits for its turn.</summary>
-    /// <returns>What earlier workers have left; null: the supervisor has died.</returns>
+    /// <summary>Waits until the supervisor hands the mount to this worker.</summary>
+    /// <returns>The descriptors that earlier workers left, or null if the supervisor has died.</returns>
     public Dictionary<MessageKind, SafeFileHandle>? TakeOver()
     {
         var left = new Dictionary<MessageKind, SafeFileHandle>();

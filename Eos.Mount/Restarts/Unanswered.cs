@@ -7,15 +7,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// The requests that a worker has read and not answered. The kernel sends them again to the next worker, and each must
-/// have its effect once.
+/// Tracks the FUSE requests that a worker has read but not answered. The kernel resends them to the next worker, and
+/// each must take effect only once.
 /// </summary>
 internal sealed class Unanswered(Journal journal, FuseChannel channel, ulong mount)
 {
-    /// <summary>After so many requests the journal hears how far their numbers have come.</summary>
+    /// <summary>The number of requests between journal records of the current request ids.</summary>
     private const int RequestsPerNote = 256;
 
-    /// <summary>The numbers beyond that which the last worker may have read.</summary>
+    /// <summary>The number of request ids past the last journaled one that a worker may have read.</summary>
     private const ulong Unnoted = 1 << 17;
 
     private static readonly Shape<ImmutableArray<ulong>> NumbersCodec = new(
@@ -64,14 +64,14 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel, ulong mou
             journal.Remove(Table.Operations, request.FirstNumber);
     }
 
-    /// <summary>Whether the last worker has sent the change of this request to the instance, or applied it.</summary>
+    /// <summary>Checks whether the previous worker has already sent or applied the request's change.</summary>
     public bool WasSent(FuseRequest request) => _inherited.ContainsKey(request.FirstNumber);
 
-    /// <summary>The change of a request is in the journal, but its answer comes later.</summary>
+    /// <summary>Records that a request's change is in the journal although its response is still pending.</summary>
     public void NoteApplied(FuseRequest request) =>
         journal.Put(Table.Operations, request.FirstNumber, KernelShapes.Op, _inherited[request.FirstNumber] = default);
 
-    /// <summary>Asks for a change under the operation id of any earlier try, so that it is made once.</summary>
+    /// <summary>Sends a change with the operation id of any earlier attempt, so that it is applied only once.</summary>
     public async Task<IFinal> AskOnceAsync(FuseRequest request, Func<Head, IRequest> change)
     {
         var op = _lanes.GetValueOrDefault(request)?.Op ?? _inherited.GetValueOrDefault(request.FirstNumber);
@@ -88,15 +88,15 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel, ulong mou
         }
         catch (EosException silence) when (silence.Why == Errno.NoNetwork)
         {
-            _lanes.Remove(request); // its next operation would say that this one was answered
+            _lanes.Remove(request); // Reusing the lane would acknowledge this unanswered operation.
             journal.Remove(Table.Operations, request.FirstNumber);
             throw;
         }
     }
 
     /// <summary>
-    /// Called before each answer. What has changed is saved with the answer, so the next worker sends that if this one
-    /// does not get to it.
+    /// Saves pending journal changes together with a response before it is sent, so that the next worker can send the
+    /// response if this worker dies first.
     /// </summary>
     public void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
     {
@@ -105,8 +105,8 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel, ulong mou
         journal.Save();
     }
 
-    /// <summary>Has the kernel send again what the last worker has left. One before Linux 6.9 can't.</summary>
-    /// <returns>The calls that have failed for that reason.</returns>
+    /// <summary>Makes the kernel resend the previous worker's requests. Before Linux 6.9, they fail instead.</summary>
+    /// <returns>The number of requests that failed.</returns>
     public int TakeOver()
     {
         foreach (var last in journal.Inherited(Table.Answer, AnswerCodec).Values)
@@ -114,7 +114,7 @@ internal sealed class Unanswered(Journal journal, FuseChannel channel, ulong mou
         if (channel.TryResend())
             return 0;
 
-        // the kernel ignores an answer to a request that nobody has read, or that is answered
+        // The kernel ignores responses to requests that are unread or already answered.
         var noted = journal.Inherited(Table.Running, NumbersCodec).GetValueOrDefault(0ul, [0]);
         var failed = noted.Count(Fail);
         for (var (number, end) = (noted.Max() + 1, noted.Max() + Unnoted); number < end; number++)

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Mount;
 
-/// <summary>The process that answers the kernel, as its supervisor sees it.</summary>
+/// <summary>The supervisor's handle to a worker, the process that serves FUSE requests.</summary>
 internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(200),
@@ -14,8 +14,8 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
     public bool IsDead { get; private set; }
 
     /// <summary>
-    /// A killed process keeps its descriptors while one of its threads waits in the kernel, which may be for an answer
-    /// that only the next worker can give.
+    /// Whether the process is a zombie. A killed process keeps its descriptors while one of its threads is blocked in
+    /// the kernel, possibly on a response that only the next worker can send.
     /// </summary>
     private bool IsZombie
     {
@@ -34,7 +34,7 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
         }
     }
 
-    /// <param name="describe">Gives the program, for the number of the socket that it inherits.</param>
+    /// <param name="describe">Returns the worker's start info, given the socket descriptor that it inherits.</param>
     public static Worker Start(Func<nint, ProcessStartInfo> describe)
     {
         var (own, inherited) = Libc.SocketPair();
@@ -42,7 +42,7 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
             return new Worker(Process.Start(describe(inherited.DangerousGetHandle()))!, new SupervisorLink(own));
     }
 
-    /// <summary>False: it has died, or was killed for taking too long.</summary>
+    /// <summary>Waits for the worker to start. Returns false if it exited or was killed after a timeout.</summary>
     public bool AwaitReady()
     {
         if (link.Await(LongestStart))
@@ -54,7 +54,7 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
 
     public void Send(MessageKind kind, SafeFileHandle? descriptor = null) => link.Send(kind, descriptor);
 
-    /// <summary>Null: it has said nothing for a moment, or <see cref="IsDead"/>.</summary>
+    /// <summary>Waits briefly for a message. Returns null if none arrives or the worker has died.</summary>
     public (MessageKind Argument, SafeFileHandle? Descriptor)? Hear()
     {
         if (!link.Await(Step))

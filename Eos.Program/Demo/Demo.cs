@@ -7,10 +7,10 @@ namespace Eos.Program;
 /// <summary>`eos demo`: starts three temporary nodes, runs <see cref="DemoStory"/>, and cleans up.</summary>
 internal static class Demo
 {
-    /// <summary>With the default of 5 s, the drain of the lost disk would idle for 30 s after its last file.</summary>
+    /// <summary>Short intervals. With the default of 5 s, the drain would idle for 30 s after its last file.</summary>
     private static readonly string[] ShortIntervals = ["eos.services.interval=1s", "eos.fst.report-interval=1s"];
 
-    /// <summary>Stops the nodes and removes all files, however it ends.</summary>
+    /// <summary>Runs the demo. Always stops the nodes and removes all files at the end.</summary>
     public static async Task<int> RunAsync(Home home, IReadOnlyList<string> args)
     {
         _ = new OwnOptions(home, "demo", args, 0);

@@ -6,7 +6,7 @@ using Eos.Kernel;
 namespace Eos.Program;
 
 /// <summary>
-/// Runs commands of `eos` in this process over one connection, because a process for each would take seconds. It
+/// Runs <c>eos</c> commands in this process over one connection, because a process per command would take seconds. It
 /// ignores the user's environment and saved login, so it can only reach the given instance.
 /// </summary>
 internal sealed class DemoClient : IAsyncDisposable
@@ -14,7 +14,7 @@ internal sealed class DemoClient : IAsyncDisposable
     private readonly GlobalOptions _options;
     private readonly EosClient _connection;
 
-    /// <param name="instance">Its nodes must be running.</param>
+    /// <param name="instance">The instance, whose nodes must be running.</param>
     public DemoClient(LocalInstance instance)
     {
         _options = instance.AsRoot with
@@ -27,8 +27,8 @@ internal sealed class DemoClient : IAsyncDisposable
         _connection = Connection.Open(_options, notices: _ => { });
     }
 
-    /// <summary>Returns what the command has printed on both streams.</summary>
-    /// <exception cref="EosException">The command has failed.</exception>
+    /// <summary>Runs a command and returns its combined standard output and error.</summary>
+    /// <exception cref="EosException">The command failed.</exception>
     public async Task<string> RunAsync(string[] args, CancellationToken cancel)
     {
         using var text = new StringWriter();

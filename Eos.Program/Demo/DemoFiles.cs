@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 
 namespace Eos.Program;
 
-/// <summary>The files that the demo stores: a bounded number of small ones, and one large one.</summary>
-/// <param name="Origin">Describes where the small files come from.</param>
-/// <param name="Large">The name of the large file, which is in the top folder.</param>
+/// <summary>The files that the demo stores: a limited number of small files and one large file.</summary>
+/// <param name="Origin">A description of where the small files come from.</param>
+/// <param name="Large">The name of the large file, which is in the top directory.</param>
 internal sealed record DemoFiles(string Origin, int SmallCount, string Large, long LargeBytes)
 {
     private const int MaxSmallFiles = 100,
@@ -38,7 +38,7 @@ internal sealed record DemoFiles(string Origin, int SmallCount, string Large, lo
         return new DemoFiles(origin, small.Count, large.Name, large.Length);
     }
 
-    /// <summary>Each file below a folder with its SHA-256, in order.</summary>
+    /// <summary>Returns the sorted relative paths of all files in a directory tree, each with its SHA-256.</summary>
     public static List<string> Sums(string folder) =>
         [
             .. Directory

@@ -1,7 +1,7 @@
 namespace Eos.Program;
 
-/// <summary>Prints the story of the demo in lines of at most 100 columns.</summary>
-/// <param name="folder">The demo's temporary folder. Paths below it are shown as relative paths.</param>
+/// <summary>Prints the demo's output in lines of at most 100 columns.</summary>
+/// <param name="folder">The demo's temporary directory. Paths below it are shown as relative paths.</param>
 internal sealed class DemoOutput(TextWriter writer, string folder)
 {
     private const int Width = 100;

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The steps of the demo: a running instance keeps its files through a killed node and a lost disk.</summary>
+/// <summary>Runs the demo steps, which show that files survive a killed node and a lost disk.</summary>
 internal sealed class DemoStory(
     LocalInstance instance,
     DemoClient client,
@@ -64,7 +64,7 @@ internal sealed class DemoStory(
         output.Say($"{large} is on disks {string.Join(" and ", disks)}");
     }
 
-    /// <summary>Makes the leader of the metadata store master too, so that one kill takes away both roles.</summary>
+    /// <summary>Makes the metadata store's leader the master too, and kills that node during an upload.</summary>
     private async Task<LocalNode> KillLeaderDuringUploadAsync()
     {
         var leader = ValuesOf("ns.qdb.leader", await QueryAsync("ns", "-m")).FirstOrDefault();

@@ -2,10 +2,10 @@ using Eos.Cli;
 
 namespace Eos.Program;
 
-/// <summary>Points the client at the instance of this user, unless the environment or a login names another.</summary>
+/// <summary>Points the client at the user's local instance, unless the environment or a login overrides it.</summary>
 internal static class ClientPointer
 {
-    /// <returns>What to say when a command connects: that the instance is stopped, and how to start it.</returns>
+    /// <returns>A function that gives a hint on how to start the instance if it is stopped, or null.</returns>
     public static Func<GlobalOptions, string?>? Point(Home home)
     {
         if ((Home.Variable("EOS_MGM_URL") ?? Home.Variable("EOS_SOCKET")) is not null || SavedLogin.Exists)
@@ -23,14 +23,14 @@ internal static class ClientPointer
                 sockets.Add(node.Of("socket"));
             runs = runs || node.Pid is not null;
         }
-        // the folder is there as soon as the service starts, and the client waits for its socket
+        // The socket directory exists as soon as the system service starts, and the client waits for its socket.
         if (places.Count == 0 || (!runs && Directory.Exists(GlobalOptions.DefaultSocketFolder)))
             return null;
 
         Environment.SetEnvironmentVariable("EOS_MGM_URL", string.Join(',', places));
         if (Home.Variable("EOS_KEYTAB") is null)
         {
-            // when all of these nodes die, the key is used
+            // The key is the fallback if all nodes with a socket exit.
             if (sockets.Count > 0)
                 Environment.SetEnvironmentVariable("EOS_SOCKET", string.Join(',', sockets));
             if (File.Exists(nodes[0].Of("keytab")))

@@ -6,11 +6,9 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>
-/// What follows when a local instance has got more nodes: they become members, and files get replicas.
-/// </summary>
-/// <param name="tell">Hears what has been done.</param>
-/// <param name="errors">Hears what is left for the next `eos up`.</param>
+/// <summary>Completes the expansion of a local instance by adding new nodes as members and replicating files.</summary>
+/// <param name="tell">Receives progress messages.</param>
+/// <param name="errors">Receives messages about work that remains for the next <c>eos up</c>.</param>
 internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter errors)
 {
     private const int MaxVoters = 5;
@@ -54,7 +52,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
             );
     }
 
-    /// <summary>Files from the time with one node have one replica.</summary>
+    /// <summary>Adds a second replica to the files that were written while the instance had one node.</summary>
     private async Task AddReplicasAsync(EosClient client)
     {
         await RunAsync(client, "find", "--layoutstripes", "2", "/eos");
@@ -95,7 +93,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
             member => member.ValueOf("role")
         );
 
-    /// <summary>During an election nobody answers for the members.</summary>
+    /// <summary>Retries a request that fails with EAGAIN, as membership requests do during an election.</summary>
     private async Task<T> RepeatAsync<T>(Func<Task<T>> ask)
     {
         for (var watch = Stopwatch.StartNew(); ; await Task.Delay(Look))

@@ -1,11 +1,11 @@
 namespace Eos.Program;
 
-/// <summary>Where the instances of this user are, unless a command names a folder.</summary>
-/// <param name="Folder">Has the default instance, and the name of the one that was started last.</param>
-/// <param name="Checkout">The sources whose script has called this program; null: it is installed.</param>
+/// <summary>Locates the user's local instances when a command does not specify a directory.</summary>
+/// <param name="Folder">The directory with the default instance and the path of the last one started.</param>
+/// <param name="Checkout">The source checkout whose script started this program, or null if it is installed.</param>
 internal sealed record Home(string Folder, string? Checkout)
 {
-    /// <summary>The data folder of the package's service.</summary>
+    /// <summary>The data directory of the packaged system service.</summary>
     public const string ServiceData = "/var/lib/eos";
 
     public static Home OfThisUser { get; } =
@@ -13,17 +13,17 @@ internal sealed record Home(string Folder, string? Checkout)
             ? new(Path.Combine(checkout, ".eos"), checkout)
             : new(Path.Combine(Variable("XDG_STATE_HOME") ?? Path.Combine(UserFolder, ".local", "state"), "eos"), null);
 
-    /// <summary>How the user calls this program.</summary>
+    /// <summary>The command by which the user runs this program.</summary>
     public string Command => Checkout is null ? "eos" : "./eos";
 
-    /// <summary>For an instance that may be new.</summary>
+    /// <summary>The data directory for a new instance.</summary>
     public string DefaultData => Path.GetFullPath(Variable("EOS_DATA") ?? Path.Combine(Folder, "data"));
 
-    /// <summary>For one that is there: as the environment says, else the one that was started last.</summary>
+    /// <summary>The data directory of the current instance: <c>EOS_DATA</c>, or else the last one started.</summary>
     public string CurrentData =>
         Variable("EOS_DATA") is null && TextFile.Read(CurrentFile) is { } current ? current : DefaultData;
 
-    /// <summary>For `eos server` without `--data`: the package's folder, for its user; null: there is none.</summary>
+    /// <summary>The data directory for <c>eos server</c>, or null if there is no default for this user.</summary>
     public string? ServerData => Variable("EOS_DATA") ?? (Environment.UserName == "eos" ? ServiceData : null);
 
     private static string UserFolder =>
@@ -31,12 +31,12 @@ internal sealed record Home(string Folder, string? Checkout)
 
     private string CurrentFile => Path.Combine(Folder, "current");
 
-    /// <summary>Null: it is not set, or empty.</summary>
+    /// <summary>Returns an environment variable, or null if it is unset or empty.</summary>
     public static string? Variable(string name) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     /// <summary>
-    /// Later commands use that instance. A service whose home is its data folder has no use for that.
+    /// Makes an instance the default for later commands, unless the home is inside its data directory.
     /// </summary>
     public void MakeCurrent(string data)
     {

@@ -5,12 +5,12 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>`up`, `status`, `down` and `restore`.</summary>
+/// <summary>Implements the <c>up</c>, <c>status</c>, <c>down</c> and <c>restore</c> commands.</summary>
 internal sealed class InstanceCommands(Home home, TextWriter output)
 {
     private static readonly TimeSpan LinkTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>What a script does not want to hear.</summary>
+    /// <summary>The writer for informational messages, which <c>EOS_QUIET</c> suppresses.</summary>
     private readonly TextWriter _tell = Home.Variable("EOS_QUIET") is null ? output : TextWriter.Null;
 
     public async Task<int> UpAsync(IReadOnlyList<string> args)
@@ -100,7 +100,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         });
     }
 
-    /// <summary>By the socket, which needs no actor system. The instance runs also if it makes no link.</summary>
+    /// <summary>Returns a console link, or an error text. It uses the socket, which needs no actor system.</summary>
     private static async Task<string> ConsoleLinkAsync(LocalInstance instance, string origin)
     {
         var socket = instance.Node(1).Of("socket");

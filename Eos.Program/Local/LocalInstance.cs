@@ -8,19 +8,19 @@ using Eos.Kernel;
 namespace Eos.Program;
 
 /// <summary>
-/// An instance whose nodes all run on this machine, in `node1`, `node2`, … of one folder: starts and stops them.
+/// Starts and stops an instance whose nodes run on this machine, in the directories <c>node1</c>, <c>node2</c>, …
 /// </summary>
-/// <param name="server">The words that start a node, without its options.</param>
-/// <param name="timeout">For a node that makes no progress.</param>
-/// <param name="notices">Hears what is waited for.</param>
+/// <param name="server">The command line that starts a node, without its options.</param>
+/// <param name="timeout">How long to wait for a node that makes no progress.</param>
+/// <param name="notices">Receives progress messages while waiting.</param>
 internal sealed class LocalInstance(string data, IReadOnlyList<string> server, TimeSpan timeout, TextWriter notices)
 {
-    /// <summary>A node that came after the first start has this file.</summary>
+    /// <summary>The marker file of a node that was added after the first start.</summary>
     public const string LaterMark = "qdb.later";
 
     private const int DefaultRemoting = 2552;
 
-    /// <summary>The node outlives its terminal and this program, and writes to its log.</summary>
+    /// <summary>A shell script that lets a node outlive its terminal and this program, and logs its output.</summary>
     private const string Detached = "trap '' HUP INT; log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null";
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50),
@@ -44,24 +44,24 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     public IReadOnlyList<LocalNode> Nodes => LocalNode.In(data);
 
-    /// <summary>No node asks for the default ports.</summary>
+    /// <summary>Whether the nodes use free ports instead of the default ports.</summary>
     public bool TakesAnyPorts { get; init; }
 
-    /// <summary>Other machines can reach the nodes that are started.</summary>
+    /// <summary>Whether the started nodes accept connections from other machines.</summary>
     public bool Listens { get; init; }
 
     /// <summary>Additional settings for every node, each as `key=value`.</summary>
     public IReadOnlyList<string> ExtraSettings { get; set; } = [];
 
-    /// <summary>There while files of the time with one node have no second replica.</summary>
+    /// <summary>The marker file that exists while files from the single-node phase lack a second replica.</summary>
     public string ReplicasMark => Of("replicas.later");
 
-    /// <summary>The nodes of the first start, which have formed the metadata store.</summary>
+    /// <summary>The addresses of the nodes that formed the metadata store at the first start.</summary>
     private string[] Founders => TextFile.Read(Of("qdb.members"))?.Split('\n') ?? [];
 
     public LocalNode Node(int number) => new(Of($"node{number}"));
 
-    /// <summary>For a client, by the key of the first node.</summary>
+    /// <summary>The client options for connecting as root with the first node's key.</summary>
     public GlobalOptions AsRoot =>
         new()
         {
@@ -71,7 +71,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             Claim = GlobalOptions.ClaimOf("0", "0", "", Names.OfThisMachine),
         };
 
-    /// <summary>Starts those of the first nodes that do not run, and returns when all of them serve.</summary>
+    /// <summary>Starts the first <c>count</c> nodes unless they are running, and waits until all are up.</summary>
     public async Task UpAsync(int count, int? filesystems)
     {
         if (filesystems is not null)
@@ -95,7 +95,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             await WaitAsync(node, nodes);
     }
 
-    /// <summary>Stops all nodes at the same time.</summary>
+    /// <summary>Stops all nodes in parallel.</summary>
     public async Task DownAsync()
     {
         var nodes = Nodes;
@@ -114,7 +114,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         }
     }
 
-    /// <summary>Node 1 becomes the only member of a new metadata store.</summary>
+    /// <summary>Restores a backup with node 1 as the only member of a new metadata store.</summary>
     public async Task<string> RestoreAsync(string from, string cluster)
     {
         var first = Node(1);
@@ -133,10 +133,10 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         return text;
     }
 
-    /// <summary>Whether `eos up` has started this instance, with that folder as its first node.</summary>
+    /// <summary>Checks whether <c>eos up</c> created this instance with the given first node.</summary>
     public bool HasFirstNode(string folder) => Founders.Length > 0 && Node(1).Folder == folder;
 
-    /// <summary>Later starts use the store that was restored on node 1.</summary>
+    /// <summary>Makes later starts use the metadata store that was restored on node 1.</summary>
     public void RecordRestore(string cluster)
     {
         foreach (var node in Nodes)
@@ -147,7 +147,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private string Of(string file) => Path.Combine(data, file);
 
-    /// <summary>The remoting port is chosen once: it is part of the name of the node's member.</summary>
+    /// <summary>Creates a node's directory. The remoting port is fixed, as it is part of the member name.</summary>
     private void Create(LocalNode node)
     {
         var isLater = !Directory.Exists(node.Folder) && Founders.Length > 0;
@@ -162,7 +162,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         TextFile.Write(node.Of("remoting.port"), $"{port}");
     }
 
-    /// <summary>A founder's port, unless it has lost its member and can join the others as a new node.</summary>
+    /// <summary>Returns a founding node's port, or null if it lost its metadata and can rejoin as a new node.</summary>
     private int? FounderPortOf(LocalNode node)
     {
         if (!Directory.Exists(node.Of("qdb")) && Nodes.Any(other => Directory.Exists(other.Of("qdb"))))
@@ -189,13 +189,13 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         File.Copy(first.Of("keytab"), other.Of("keytab"));
     }
 
-    /// <summary>Returns when the process is the node's, or has ended.</summary>
+    /// <summary>Starts a node and waits until its process is recognized as the node or has exited.</summary>
     private async Task StartAsync(LocalNode node)
     {
         File.Delete(node.Of(StatusLine.FileName));
         var start = new ProcessStartInfo("/bin/sh", ["-c", Detached, "sh", node.Log, .. server, .. OptionsOf(node)]);
 
-        // Profiling compiles each hot method twice, which pays off only in a node that runs for long.
+        // Profiling compiles each hot method twice, which pays off only in a long-running node.
         start.Environment.TryAdd("DOTNET_TieredPGO", "0");
         using var process = Process.Start(start)!;
         await File.WriteAllTextAsync(node.Of(FolderFiles.ProcessFile), $"{process.Id}\n");
@@ -233,7 +233,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         ];
     }
 
-    /// <summary>A later node must not be in its own list, or it would form a store of its own.</summary>
+    /// <summary>Returns a node's member list. An added node that listed itself would form its own store.</summary>
     private IEnumerable<string> MembersFor(LocalNode node) =>
         Founders switch
         {
@@ -245,14 +245,14 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         };
 
     /// <summary>
-    /// The port that the node had, else for the first node the default one; 0, which is any, if it is taken.
+    /// Returns the node's previous port, or the default for the first node; otherwise or if in use, 0 (any).
     /// </summary>
     private int PortFor(LocalNode node, string name, int defaultPort)
     {
         var before = StatusLine.Read(node.Folder, "node.ports");
         var had = before?.PortOf(name);
         if (name == "rootfst" && had == before?.PortOf("fst"))
-            had = null; // in folders of an earlier release, contents have one port for both protocols
+            had = null; // Older releases used one data port for both protocols.
         had ??= !TakesAnyPorts && node == Node(1) ? defaultPort : null;
         return had is { } port && !IsTaken(port) ? port : 0;
     }
@@ -271,7 +271,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         }
     }
 
-    /// <summary>Waits while the node makes progress: a new state, or more of its log applied.</summary>
+    /// <summary>Waits for a node to come up as long as it changes state or applies log entries.</summary>
     private async Task WaitAsync(LocalNode node, List<LocalNode> started)
     {
         var seen = new HashSet<(string?, string?)>();
@@ -284,7 +284,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
                 stalled.Restart();
             if (node.Pid is null || stalled.Elapsed > timeout)
                 throw NotUp(node);
-            // the logs of those that have exited say why there is no majority
+            // The logs of the exited nodes explain why there is no majority.
             if (
                 state == "waiting-for-group"
                 && started.FindAll(other => other.Pid is null) is var exited
@@ -305,7 +305,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private EosException NotUp(LocalNode node)
     {
-        // The reason comes last, although the actor system goes on logging while it ends.
+        // Print the errors last, because the actor system keeps logging during shutdown.
         var last = File.Exists(node.Log) ? File.ReadLines(node.Log).TakeLast(40) : [];
         foreach (var line in last.OrderBy(line => line.StartsWith("error: ", StringComparison.Ordinal)).TakeLast(15))
             notices.WriteLine(line);

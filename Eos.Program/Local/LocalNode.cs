@@ -5,7 +5,7 @@ using Eos.Host;
 
 namespace Eos.Program;
 
-/// <summary>The folder of a node on this machine, and its process.</summary>
+/// <summary>Represents the data directory and the process of a node on this machine.</summary>
 internal sealed partial record LocalNode(string Folder)
 {
     private const int Terminate = 15,
@@ -17,10 +17,10 @@ internal sealed partial record LocalNode(string Folder)
 
     public string Log => Of("host.log");
 
-    /// <summary>Its remoting address, which `eos up` has chosen.</summary>
+    /// <summary>The remoting address that <c>eos up</c> chose for the node.</summary>
     public string Place => $"127.0.0.1:{TextFile.Read(Of("remoting.port"))}";
 
-    /// <summary>Of its process, if that lives and is still a node.</summary>
+    /// <summary>The process id, or null if the process has exited or is no longer this node.</summary>
     public int? Pid =>
         int.TryParse(TextFile.Read(Of(FolderFiles.ProcessFile)), CultureInfo.InvariantCulture, out var pid)
         && pid > 1
@@ -29,7 +29,7 @@ internal sealed partial record LocalNode(string Folder)
             ? pid
             : null;
 
-    /// <summary>The nodes of an instance in the order of their numbers, or the one node whose folder it is.</summary>
+    /// <summary>Returns an instance's nodes in numeric order, or the one node that owns the directory.</summary>
     public static IReadOnlyList<LocalNode> In(string data)
     {
         if (File.Exists(Path.Combine(data, StatusLine.FileName)))
@@ -53,7 +53,7 @@ internal sealed partial record LocalNode(string Folder)
 
     public string Of(string file) => Path.Combine(Folder, file);
 
-    /// <summary>Its line of `eos status`.</summary>
+    /// <summary>Returns the node's line in the output of <c>eos status</c>.</summary>
     public string Describe()
     {
         var text = Status?.Text;
@@ -67,7 +67,7 @@ internal sealed partial record LocalNode(string Folder)
 
     public void KillNow() => Send(Kill);
 
-    /// <summary>After its process has ended.</summary>
+    /// <summary>Records that the node's process has exited.</summary>
     public void NoteStopped()
     {
         File.Delete(Of(FolderFiles.ProcessFile));
@@ -82,7 +82,7 @@ internal sealed partial record LocalNode(string Folder)
     }
 
     /// <summary>
-    /// The id may be another program's by now. A node's `--data` leads to its folder, or it has its lock.
+    /// Checks by <c>--data</c> or the lock file that a process is this node, since its id may have been reused.
     /// </summary>
     private bool IsNode(int pid)
     {

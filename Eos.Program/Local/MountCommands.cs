@@ -9,13 +9,13 @@ using Eos.Mount;
 
 namespace Eos.Program;
 
-/// <summary>`mount` and `umount`.</summary>
+/// <summary>Implements the <c>mount</c> and <c>umount</c> commands.</summary>
 internal static class MountCommands
 {
-    /// <summary>Tells a process that it serves in the background, and that its parent waits.</summary>
+    /// <summary>The environment variable that marks a background process whose parent is waiting for it.</summary>
     private const string Background = "EOS_MOUNT_IN_BACKGROUND";
 
-    /// <summary>Tells a process that it is a worker: `SOCKET:FOLDER`.</summary>
+    /// <summary>The environment variable that marks a worker process. Its value is <c>SOCKET:FOLDER</c>.</summary>
     private const string OfWorker = "EOS_MOUNT_WORKER";
 
     private const string Mounted = "mounted";
@@ -71,7 +71,7 @@ internal static class MountCommands
             if (ofWorker is not null)
                 return await WorkAsync(options, given, int.Parse(ofWorker[0], CultureInfo.InvariantCulture), messages);
 
-            // all workers inherit the instance that is found now
+            // All workers inherit the instance that is selected now.
             ClientPointer.Point(home);
             Connection.RequireInstance(ConnectionOf(given));
             return await SuperviseAsync(options.Folder, args, messages);
@@ -119,7 +119,7 @@ internal static class MountCommands
             : throw given.Invalid("--own-logins needs --mgm with addresses as https://host");
     }
 
-    /// <summary>As of any command. Files are named from the root: the mount leaves its working directory.</summary>
+    /// <summary>Parses connection options. Paths are made absolute, since the mount changes directory.</summary>
     private static GlobalOptions ConnectionOf(OwnOptions given)
     {
         var arguments = new GlobalArguments();
@@ -139,13 +139,13 @@ internal static class MountCommands
         };
     }
 
-    /// <summary>Starts the process that serves, and returns when it does or has failed.</summary>
+    /// <summary>Starts the background process and waits until it is serving or has failed.</summary>
     private static async Task<int> StartAsync(string[] args)
     {
         var start = new ProcessStartInfo(ThisProgram.Arguments[0], [.. ThisProgram.Arguments.Skip(1), "mount", .. args])
         {
             RedirectStandardOutput = true,
-            RedirectStandardError = true, // or it would keep the pipe of our caller open
+            RedirectStandardError = true, // Otherwise the child would keep the caller's pipe open.
         };
         start.Environment[Background] = "1";
         using var server = Process.Start(start)!;
@@ -158,7 +158,7 @@ internal static class MountCommands
         return server.ExitCode;
     }
 
-    /// <summary>Runs workers one after the other. SIGHUP starts the program again.</summary>
+    /// <summary>Runs the supervisor. SIGHUP replaces the worker with a newly started one.</summary>
     private static async Task<int> SuperviseAsync(string folder, string[] args, Messages messages)
     {
         var program = ThisProgram.Arguments;
@@ -171,7 +171,7 @@ internal static class MountCommands
 
         void Announce()
         {
-            // a worker that began in its own mount would wait for itself
+            // A worker whose working directory is in its own mount would deadlock.
             if ($"{began}/".StartsWith($"{folder}/", StringComparison.Ordinal))
                 began = "/";
             if (messages.IsInBackground)
@@ -207,17 +207,17 @@ internal static class MountCommands
             act();
         });
 
-    /// <summary>Failures go to standard error while somebody reads that, then to the log of the system.</summary>
+    /// <summary>Logs errors to standard error, or to the system log once the process has detached.</summary>
     private sealed class Messages(string folder)
     {
-        /// <summary>Tells later workers that their supervisor has left its terminal.</summary>
+        /// <summary>The variable value that indicates to later workers that the supervisor has detached.</summary>
         private const string Detached = "detached";
 
         public bool IsInBackground { get; } = Home.Variable(Background) is not null;
 
         public bool IsDetached { get; private set; } = Home.Variable(Background) == Detached;
 
-        /// <summary>Leaves the working directory, and in the background the terminal.</summary>
+        /// <summary>Changes to the root directory, and detaches a background process from its terminal.</summary>
         public void Detach()
         {
             Environment.CurrentDirectory = "/";

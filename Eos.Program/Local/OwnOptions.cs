@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The arguments of `up`, `status`, `down`, `restore`, `mount` or `demo`.</summary>
+/// <summary>Parses the arguments of a local command such as <c>up</c>, <c>restore</c> or <c>mount</c>.</summary>
 internal sealed class OwnOptions
 {
     private readonly ParsedOptions _parsed;
@@ -27,11 +27,11 @@ internal sealed class OwnOptions
     /// <summary>The value of an option, or null if it is not given.</summary>
     public string? this[string option] => _parsed[option];
 
-    /// <summary>The folder of `--data`, from the root; null: it is not given.</summary>
+    /// <summary>The absolute path from <c>--data</c>, or null if the option is not given.</summary>
     public string? Data =>
         this["--data"] is { } data ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(data)) : null;
 
-    /// <summary>Null: it is not given.</summary>
+    /// <summary>Parses an option as a number from 1 to 99. Returns null if the option is not given.</summary>
     public int? Count(string option) =>
         this[option] is not { } text ? null
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Eos.Program;
 
-/// <summary>The command line of another process, on Linux.</summary>
+/// <summary>Reads the command line of another process on Linux.</summary>
 internal static class ProcessArguments
 {
     private const uint KernelThread = 0x0020_0000;
@@ -11,8 +11,8 @@ internal static class ProcessArguments
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// None: it has ended. Linux also shows none while a process becomes another program, and while its last threads
-    /// end and still have its files and ports. Both are waited for.
+    /// Returns the arguments, or an empty array if the process has exited. Linux also reports none during <c>exec</c>
+    /// and while the last threads exit and still hold files and ports, so this method waits in both cases.
     /// </summary>
     public static string[] Of(int pid)
     {

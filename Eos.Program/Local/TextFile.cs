@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>The small files in the folder of a local instance.</summary>
+/// <summary>Reads and writes the small state files of a local instance.</summary>
 internal static class TextFile
 {
-    /// <summary>Null: it is not there, empty, or not for this user.</summary>
+    /// <summary>Returns a file's text, or null if the file is missing, empty or unreadable.</summary>
     public static string? Read(string path)
     {
         try

@@ -2,11 +2,11 @@ using System.CommandLine;
 
 namespace Eos.Program;
 
-/// <summary>`eos --complete LINE`, which the completions of shells call: the words that may end the line.</summary>
+/// <summary>Implements <c>eos --complete LINE</c>, which shell completion scripts call to list candidates.</summary>
 internal static class Completion
 {
-    /// <param name="line">Up to the cursor, with the name of the program.</param>
-    /// <param name="own">The commands that are not the client's, with their options.</param>
+    /// <param name="line">The command line up to the cursor, including the program name.</param>
+    /// <param name="own">The non-client commands and their options.</param>
     public static IEnumerable<string> Of(string line, Command client, IReadOnlyDictionary<string, string[]> own)
     {
         var args = line.TrimStart().Split(' ').Skip(1).ToList();

@@ -4,10 +4,10 @@ using Eos.Cli.Render;
 
 namespace Eos.Program;
 
-/// <summary>`eos --man-page`: eos(1) in roff, made from the definitions of the commands.</summary>
+/// <summary>Implements <c>eos --man-page</c>, which generates eos(1) in roff from the command definitions.</summary>
 internal static class ManPage
 {
-    /// <param name="own">The commands that are not the client's.</param>
+    /// <param name="own">The usage lines and help texts of the non-client commands.</param>
     public static IEnumerable<string> Write(IEnumerable<(string Line, string Text)> own, Command client) =>
         [
             ".TH EOS 1",

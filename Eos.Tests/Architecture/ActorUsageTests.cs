@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>Checks by syntax the rules of the Akka analyzers that are too slow for the build.</summary>
+/// <summary>Enforces, by syntax alone, the Akka analyzer rules that are too slow to run in the build.</summary>
 public sealed class ActorUsageTests
 {
     [Fact]

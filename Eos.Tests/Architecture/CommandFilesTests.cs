@@ -3,14 +3,14 @@ using System.Text.RegularExpressions;
 namespace Eos.Tests.Architecture;
 
 /// <summary>
-/// Whoever adds a small command writes it in these files and in no table elsewhere. `file tag` stands for all of them:
-/// its words are looked for in the whole product.
+/// Checks that a small command is implemented in a few files and needs no entry in any other table. The example is
+/// <c>file tag</c>, whose identifiers are searched for in the product.
 /// </summary>
 public class CommandFilesTests
 {
     private static readonly Regex NamesOfFileTag = new(@"\b(TagPlace\w*|PlaceTagged|WithPlace|TagAsync)\b");
 
-    /// <summary>Other commands that send it.</summary>
+    /// <summary>The files of other commands that send the same request.</summary>
     private static readonly string[] Users =
     [
         "Eos.Actors/Admin/Filesystems/FsBulkOperations.cs",
@@ -21,13 +21,14 @@ public class CommandFilesTests
     public void A_command_from_the_command_line_to_the_directory_stands_in_seven_files() =>
         Assert.Equal(
             [
-                "Eos.Actors/Api/Gateway/GatewayProtocol.Entries.cs", // the request: its fields, its names, its bytes
-                "Eos.Actors/Client/EosClient.Entries.cs", // the method of the client
-                "Eos.Actors/Namespace/Entries/EntryRules.cs", // when the command is allowed
-                "Eos.Actors/Namespace/Protocol/DirectoryProtocol.Entries.cs", // command and event: fields, needs, bytes
-                "Eos.Actors/Namespace/State/DirectoryState.Entries.cs", // what the event changes
-                "Eos.Actors/Operations/EntryOperations.cs", // how the gateway carries the request out
-                "Eos.Cli/Commands/Files/EntryCommands.cs", // the words and options of `eos`
+                "Eos.Actors/Api/Gateway/GatewayProtocol.Entries.cs", // the request: fields, names and encoding
+                "Eos.Actors/Client/EosClient.Entries.cs", // the client method
+                "Eos.Actors/Namespace/Entries/EntryRules.cs", // the command's preconditions
+                // command and event: fields, needs, encoding
+                "Eos.Actors/Namespace/Protocol/DirectoryProtocol.Entries.cs",
+                "Eos.Actors/Namespace/State/DirectoryState.Entries.cs", // the state change
+                "Eos.Actors/Operations/EntryOperations.cs", // the gateway's request handler
+                "Eos.Cli/Commands/Files/EntryCommands.cs", // the arguments and options of `eos`
             ],
             SourceTree
                 .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli")

@@ -7,7 +7,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>What is offered for a real instance is read as it is meant.</summary>
+/// <summary>Checks that the sample deployment files are parsed as intended.</summary>
 public class DeployTests
 {
     private static readonly Config Node = ConfigurationFactory.ParseString(

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>The manual is short, and what it names exists.</summary>
+/// <summary>Checks the manual's length limits, and that the files and names it mentions exist.</summary>
 public sealed partial class DocumentTests
 {
     private const string Index = "docs/README.md";
@@ -150,11 +150,11 @@ public sealed partial class DocumentTests
             ? Path.GetRelativePath(SourceTree.Root, Path.Combine(SourceTree.Root, Path.GetDirectoryName(page)!, path))
             : page;
 
-    /// <summary>What stands between single backticks.</summary>
+    /// <summary>Returns the inline code spans of a Markdown text.</summary>
     private static IEnumerable<string> CodeOf(string text) =>
         InlineCode().Matches(QuotedCode().Replace(text, "")).Select(code => code.Groups[1].Value);
 
-    /// <summary>The headings of a page, as links name them.</summary>
+    /// <summary>Returns the link anchors of a page's headings.</summary>
     private static IEnumerable<string> HeadingsOf(string file) =>
         File.ReadLines(Path.Combine(SourceTree.Root, file))
             .Where(line => line.StartsWith('#'))

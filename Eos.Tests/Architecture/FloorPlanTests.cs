@@ -7,17 +7,17 @@ namespace Eos.Tests.Architecture;
 public class FloorPlanTests
 {
     /// <summary>
-    /// The modules from the lowest up. Each uses only those before it, so there are no cycles. The files in a
+    /// The modules, lowest layer first. A module may use only those before it, so there are no cycles. The files in a
     /// project's root combine its modules and come after them.
     /// </summary>
     private static readonly string[] Order =
     [
-        // what everything is written with, and what clients may say
+        // Basic types and the client protocol.
         "Eos.Actors/Kernel",
         "Eos.Actors/Layouts",
         "Eos.Actors/Wire",
         "Eos.Actors/Api",
-        // the replicated group, and what stands in it
+        // The metadata store and the data it holds.
         "Eos.Actors/Remoting",
         "Eos.Actors/Raft",
         "Eos.Actors/Kv",
@@ -26,12 +26,12 @@ public class FloorPlanTests
         "Eos.Actors/Logs",
         "Eos.Actors/Traffic",
         "Eos.Actors/Mounts",
-        // disks, callers, and where files go
+        // Disks, identities and file placement.
         "Eos.Actors/Fst",
         "Eos.Actors/Identity",
         "Eos.Actors/Workflows",
         "Eos.Actors/Scheduling",
-        // the instance
+        // The namespace, gateways and services.
         "Eos.Actors/Views",
         "Eos.Actors/Namespace",
         "Eos.Actors/Master",
@@ -44,14 +44,14 @@ public class FloorPlanTests
         "Eos.Actors/Gateway",
         "Eos.Actors/Services",
         "Eos.Actors",
-        // ports
+        // Protocol endpoints.
         "Eos.Hosting/Authentication",
         "Eos.Hosting/Callers",
         "Eos.Hosting/XRootD",
         "Eos.Hosting/Http",
         "Eos.Hosting/Local",
         "Eos.Hosting/Resp",
-        // the command line
+        // The command line.
         "Eos.Cli/Session",
         "Eos.Cli/Render",
         "Eos.Cli/Copying",
@@ -59,25 +59,25 @@ public class FloorPlanTests
         "Eos.Cli/Commands",
         "Eos.Cli/Shell",
         "Eos.Cli",
-        // the node, which also runs commands
+        // The node, which also runs commands.
         "Eos.Hosting/Setup",
         "Eos.Hosting/Members",
         "Eos.Hosting/Joining",
         "Eos.Hosting/Disks",
         "Eos.Hosting/Backups",
         "Eos.Hosting/Node",
-        // applications, and the node's own program
+        // Application APIs and the node's entry point.
         "Eos.Hosting/Clients",
         "Eos.Hosting/Embedding",
         "Eos.Hosting",
         "Eos.Host",
-        // the mount
+        // The mount.
         "Eos.Mount/Fuse",
         "Eos.Mount/Restarts",
         "Eos.Mount/Logins",
         "Eos.Mount/Files",
         "Eos.Mount",
-        // the one program
+        // The combined executable.
         "Eos.Program/Local",
         "Eos.Program/Demo",
         "Eos.Program/Manual",
@@ -89,12 +89,12 @@ public class FloorPlanTests
     /// </summary>
     private static readonly (string Modules, string[] Uses)[] Limits =
     [
-        // a command line loads nothing else
+        // The command line must not load server modules.
         ("Eos.Actors/Api", ["Kernel", "Wire"]),
         ("Eos.Cli", ["Kernel", "Api", "Client"]),
     ];
 
-    /// <summary>The partial types that are longer than one file may be. Their limits only go down.</summary>
+    /// <summary>The line limits of the partial types that exceed the file limit. Never raise them.</summary>
     private static readonly Dictionary<string, int> OversizedTypes = new()
     {
         ["Eos.Api.GatewayWire"] = 850,
@@ -165,7 +165,9 @@ public class FloorPlanTests
                 .ToList()
         );
 
-    /// <summary>The exception is public, and has client messages in Api and server messages in Fst.</summary>
+    /// <summary>
+    /// <c>FstProtocol</c> is exempt: it is public, with client messages in Api and server messages in Fst.
+    /// </summary>
     [Fact]
     public void The_parts_of_a_partial_type_are_in_one_folder() =>
         Assert.Equal(
@@ -175,7 +177,7 @@ public class FloorPlanTests
             select parts.Key
         );
 
-    /// <summary>Nested types, such as the messages of a protocol, are types of their own.</summary>
+    /// <summary>Nested types, such as a protocol's messages, do not count toward the limit.</summary>
     [Fact]
     public void The_parts_of_a_partial_type_have_at_most_400_lines_together() =>
         Assert.Empty(

@@ -4,19 +4,19 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>A file that names a type of another folder.</summary>
+/// <summary>A reference from a source file to a type that is declared in another folder.</summary>
 internal sealed record FolderUse(string Folder, string File, string Type, string Other)
 {
     public override string ToString() => $"{Folder} must not use {Other}: {File} uses {Type}";
 }
 
 /// <summary>
-/// Finds the dependencies between source folders. A type belongs to the folder that declares it, whatever its
-/// namespace is.
+/// Finds the dependencies between source folders. A type belongs to the folder that declares it, whatever its namespace
+/// is.
 /// </summary>
 /// <remarks>
-/// The compiler's own rules say which type a name means. Bodies are not bound, so that it takes seconds: what is
-/// reached by members alone (`a.B.C`) belongs to a folder that the declaring folder of a member names.
+/// Names are resolved by the compiler, but for speed method bodies are not bound. A type reached only through members
+/// (<c>a.B.C</c>) shows up as a dependency of the folder that declares the member.
 /// </remarks>
 internal sealed class FolderGraph
 {
@@ -46,7 +46,7 @@ internal sealed class FolderGraph
             .ToDictionary(group => group.Key, group => group.First(), StringComparer.Ordinal);
     }
 
-    /// <summary>Each type once a file.</summary>
+    /// <summary>The references between folders, with one entry per file and referenced type.</summary>
     public IReadOnlyList<FolderUse> Uses =>
         [.. _sources.SyntaxTrees.AsParallel().SelectMany(UsesOf).Distinct().OrderBy(use => use.ToString())];
 
@@ -102,7 +102,7 @@ internal sealed class FolderGraph
         }
     }
 
-    /// <summary>An extension counts where its class is in scope; elsewhere another method is meant.</summary>
+    /// <summary>Checks whether the class of an extension method is in scope at the call site.</summary>
     private static bool Sees(SemanticModel model, SyntaxNode name, MethodDeclarationSyntax method) =>
         Find(model, ScopeOf(name), NameOf(method.Parent!), isType: true) is not null;
 
@@ -116,7 +116,7 @@ internal sealed class FolderGraph
             : null;
     }
 
-    /// <summary>The type behind the dots: `Kv.SystemProtocol`.</summary>
+    /// <summary>Resolves a namespace-qualified name, such as <c>Kv.SystemProtocol</c>, to its type.</summary>
     private static INamespaceOrTypeSymbol? Follow(INamespaceSymbol space, SyntaxNode name)
     {
         INamespaceOrTypeSymbol? at = space;
@@ -128,7 +128,7 @@ internal sealed class FolderGraph
         return at;
     }
 
-    /// <summary>What stands behind the dot that follows a name; null: no dot does.</summary>
+    /// <summary>Returns the identifier after the dot that follows a name, or null if no dot follows.</summary>
     private static SimpleNameSyntax? Behind(SyntaxNode name) =>
         name.Parent switch
         {
@@ -153,7 +153,7 @@ internal sealed class FolderGraph
             .Distinct();
     }
 
-    /// <summary>Whether a name stands alone, and is none that is given to something here.</summary>
+    /// <summary>Checks whether a name may refer to a type or namespace and so must be resolved.</summary>
     private bool IsLookedUp(SimpleNameSyntax name) =>
         name.Parent switch
         {
@@ -168,7 +168,7 @@ internal sealed class FolderGraph
             || name.Parent is QualifiedNameSyntax or MemberAccessExpressionSyntax
         );
 
-    /// <summary>Names mean the same anywhere in the body of a type.</summary>
+    /// <summary>Returns the position at which to resolve a name. All names in a type's body share one.</summary>
     private static int ScopeOf(SyntaxNode name)
     {
         var type = name.FirstAncestorOrSelf<BaseTypeDeclarationSyntax>();

@@ -32,7 +32,7 @@ public class HouseTests
             select $"{file.Path}:{line.Number}: {line.Text.Length}"
         );
 
-    /// <summary>Whether a literal goes on where a line should end: its words are not broken.</summary>
+    /// <summary>Checks whether column 120 of a line falls inside a literal, which is never wrapped.</summary>
     private static bool IsInText(string source, int line)
     {
         var tree = CSharpSyntaxTree.ParseText(source);
@@ -65,7 +65,7 @@ public class HouseTests
                 .ToList()
         );
 
-    /// <summary>The engine finds no other, and says so only when the actor should start.</summary>
+    /// <summary>Akka.NET needs a public constructor, and reports its absence only when the actor starts.</summary>
     [Fact]
     public void Every_actor_has_a_public_constructor() =>
         Assert.Empty(
@@ -87,8 +87,8 @@ public class HouseTests
         );
 
     /// <summary>
-    /// Several tests that start processes share the machine, so a deadline must be one that a busy machine keeps: it is
-    /// counted by <see cref="Support.MachineClock"/>. Who needs real time, or stops nodes for seconds, runs alone.
+    /// Tests that start processes run in parallel, so their deadlines must use <see cref="Support.MachineClock"/>,
+    /// which allows for load. A test that measures real time or pauses nodes for seconds must run alone.
     /// </summary>
     [Fact]
     public void Tests_beside_which_others_start_processes_measure_no_real_time_and_stop_no_nodes() =>
@@ -100,7 +100,7 @@ public class HouseTests
                 .Select(f => f.Path)
         );
 
-    /// <summary>A proxy of the environment would get signed capabilities.</summary>
+    /// <summary>Other HTTP clients would send signed capabilities to a proxy set in the environment.</summary>
     [Fact]
     public void Every_HTTP_client_is_made_by_DirectHttp() =>
         Assert.Empty(
@@ -128,7 +128,7 @@ public class HouseTests
                 .Select(f => f.Path)
         );
 
-    /// <summary>The one clock of the product and the edges where a process meets the world.</summary>
+    /// <summary>Checks whether a line is in the kernel or the client, which may use the clock and block.</summary>
     private static bool IsShell(string line) =>
         line.StartsWith("Eos.Actors/Kernel/", StringComparison.Ordinal)
         || line.StartsWith("Eos.Actors/Client/", StringComparison.Ordinal);

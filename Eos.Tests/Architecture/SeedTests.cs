@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>A property that chooses its own seeds ignores `EOS_SEED`, so no search tries it with new ones.</summary>
+/// <summary>Checks that all property tests honor <c>EOS_SEED</c>, so that they can be run with new seeds.</summary>
 public sealed class SeedTests
 {
     private const string Folder = "Eos.Tests/Properties";

@@ -24,7 +24,7 @@ public class SettingsTests
         Assert.Empty(_reads.Except(Keys().Select(k => k.Key)));
     }
 
-    /// <summary>Lines of that file are added, never removed: an unknown key stops a node.</summary>
+    /// <summary>Never remove a line from released-keys.txt: an unknown key prevents a node from starting.</summary>
     [Fact]
     public void Every_key_that_a_release_had_is_still_known() =>
         Assert.Empty(
@@ -68,9 +68,7 @@ public class SettingsTests
         );
     }
 
-    /// <summary>
-    /// Keys in the order of the file, by the nesting of its braces; a comment is what stands right above.
-    /// </summary>
+    /// <summary>Returns the keys of the reference configuration, and whether each has a comment above it.</summary>
     private static List<(string Key, bool HasComment)> Keys()
     {
         var path = new Stack<string>();

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>The sources as text, for the tests that hold them to the house's rules.</summary>
+/// <summary>Provides the source files as text to the tests that enforce the coding rules.</summary>
 internal static class SourceTree
 {
     public static readonly string Root = FindRoot();
@@ -17,7 +17,7 @@ internal static class SourceTree
         "Eos.Program",
     ];
 
-    /// <summary>Every C# file of a project, by its path from the root.</summary>
+    /// <summary>Returns every C# file of the projects, with its path relative to the repository root.</summary>
     public static IEnumerable<(string Path, string Text)> Of(params string[] projects) =>
         from project in projects
         from file in Directory.EnumerateFiles(
@@ -29,7 +29,7 @@ internal static class SourceTree
         where !path.Contains("/bin/") && !path.Contains("/obj/")
         select (path, File.ReadAllText(file));
 
-    /// <summary>Lines that match, comments left out, as "path:line: text".</summary>
+    /// <summary>Returns the matching lines as "path:line: text", ignoring comments.</summary>
     public static IEnumerable<string> Lines(Regex pattern, params string[] projects) =>
         from file in Of(projects)
         from line in file.Text.Split('\n').Select((text, index) => (Text: Code(text), Number: index + 1))

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>Editors suggest the types that the manual offers, and no other public type of the packages.</summary>
+/// <summary>Checks that the documented types are the only public types visible in IntelliSense.</summary>
 public sealed class VisibleApiTests
 {
     private static readonly HashSet<Type> PublicTypes =
@@ -24,7 +24,7 @@ public sealed class VisibleApiTests
         Assert.Empty(PublicTypes.Except(visible).Where(type => !IsHidden(type)).ToList());
     }
 
-    /// <summary>Returns the types in the manual's table, and all that their signatures lead to.</summary>
+    /// <summary>Returns the types in the manual's table, and all types reachable from their signatures.</summary>
     private static HashSet<Type> SupportedTypes()
     {
         var page = File.ReadAllText(RepositoryFile.Path("docs/reference/embedding.md"));

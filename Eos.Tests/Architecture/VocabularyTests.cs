@@ -14,8 +14,8 @@ public sealed partial class VocabularyTests
     );
 
     /// <summary>
-    /// The list has released public names, their implementations, a field that Hyperion sends by name, and the
-    /// cursor movements of the shell. Add a line only for a term in its everyday sense.
+    /// The list contains released public names, their implementations, a field that Hyperion serializes by name, and
+    /// the shell's cursor movements. Add a line only for a term in its everyday sense.
     /// </summary>
     [Fact]
     public void Only_the_listed_declarations_use_nonstandard_terms()

@@ -10,9 +10,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>
-/// A client from outside the cluster: by its key to the gateway, and to another node's when that one is gone.
-/// </summary>
+/// <summary>Tests a client outside the cluster: key authentication, retries and failover between gateways.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ClusterLinkTests : IDisposable
 {
@@ -20,7 +18,7 @@ public sealed class ClusterLinkTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Answers who asks, from the second time on: as if the first message had been lost.</summary>
+    /// <summary>Replies with the caller's identity. Can ignore each first attempt, to simulate message loss.</summary>
     private sealed class ForgetfulGateway : ReceiveActor
     {
         private readonly HashSet<OpId> _seen = [];
@@ -39,7 +37,7 @@ public sealed class ClusterLinkTests : IDisposable
             });
     }
 
-    /// <summary>Messages by the cluster client come from the node's own receptionist.</summary>
+    /// <summary>Returns a message's route. Cluster client messages come from the node's receptionist.</summary>
     private static string WayOf(IActorRef sender) =>
         sender.Path.ToString().Contains("/receptionist/", StringComparison.Ordinal) ? "receptionist" : "direct";
 

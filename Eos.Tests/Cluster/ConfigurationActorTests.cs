@@ -7,7 +7,7 @@ using static Eos.Instance.InstanceProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The configuration of an instance without a group, in a SQLite file.</summary>
+/// <summary>Tests the configuration of an instance that uses SQLite instead of a Raft group.</summary>
 public sealed class ConfigurationActorTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -20,7 +20,7 @@ public sealed class ConfigurationActorTests : IDisposable
 
     [Theory]
     [InlineData(3)]
-    [InlineData(130)] // there is a snapshot, and changes behind it
+    [InlineData(130)] // a snapshot, followed by more changes
     public async Task What_was_set_is_there_after_a_restart(int changes)
     {
         await In(

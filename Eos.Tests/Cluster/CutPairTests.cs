@@ -3,8 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// Two of three nodes do not hear each other, and both reach the third, which leads the group: nobody's session is
-/// over.
+/// Tests a partition between two of three nodes. Both still reach the third, which is the Raft leader, so no session
+/// expires.
 /// </summary>
 [Collection(ClustersCollection.Name)]
 public sealed class CutPairTests

@@ -9,7 +9,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A single node whose clock is set while it runs, and while it is stopped.</summary>
+/// <summary>Tests clock jumps on a single node, both while it runs and while it is stopped.</summary>
 public sealed class DeletionWatchTests : IClock, IInstanceBook, IAsyncLifetime
 {
     private readonly Lock _lock = new();

@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Messages of Eos between systems go straight through the connection, once there is one.</summary>
+/// <summary>Checks that Eos messages bypass Akka.Remote and use an established connection directly.</summary>
 public sealed class DirectLaneTests : IAsyncDisposable
 {
     private readonly Peers _peers = new();
@@ -23,7 +23,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
         var here = Start("here");
         var there = Start("there");
         var echo = Peers.Seen(here, there, there.ActorOf(Props.Create(() => new Echo())));
-        // opens the connection; text is the engine's business
+        // Opens the connection. Strings are sent through Akka.Remote.
         Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
 
         var (ear, heard) = Hearing.In(here);
@@ -127,7 +127,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
             Assert.Equal(Numbered(1), message);
     }
 
-    /// <summary>A quarantine ends connections in this way.</summary>
+    /// <summary>A quarantine closes connections by disassociating them, as this test does.</summary>
     [Fact]
     public async Task A_connection_that_the_engine_has_ended_delivers_nothing_more()
     {
@@ -190,7 +190,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
                 send();
     }
 
-    /// <summary>An ear in another system, to which a message of Eos has gone before.</summary>
+    /// <summary>Starts a test receiver in another actor system, and sends it a first Eos message.</summary>
     private async Task<(IActorRef Receiver, Hearing Heard)> ConnectAsync()
     {
         var here = Start("here");

@@ -10,9 +10,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>
-/// A client may publish to any topic of the cluster: it must not be able to invent filesystems by that.
-/// </summary>
+/// <summary>A client can publish to any cluster topic, but must not be able to forge filesystems that way.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ForgedReportTests
 {

@@ -10,7 +10,7 @@ using Eos.Views;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The gateway, its workers and directory actors with a journal in memory.</summary>
+/// <summary>Tests the gateway, its workers and the directory actors with an in-memory journal.</summary>
 public sealed class GatewayTests : ActorTest
 {
     private readonly EosInProcess _eos;

@@ -11,8 +11,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// The namespace by HTTPS: a certificate proves who comes, if the node trusts who signed it and a rule says who that
-/// is.
+/// Tests HTTPS access to the namespace. A client certificate authenticates a user if the node trusts its issuer and a
+/// mapping rule matches it.
 /// </summary>
 public sealed class HttpsTests : IAsyncLifetime
 {
@@ -70,7 +70,7 @@ public sealed class HttpsTests : IAsyncLifetime
         using var handler = DirectHttp.Handler(TimeSpan.FromSeconds(60));
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
         if (certificate is not null)
-            // whatever it is good for
+            // Send the certificate regardless of its intended usage.
             handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
         using var client = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(60) };
         var server = isSecure ? $"https://127.0.0.1:{_endpoints.TlsPort}" : $"http://127.0.0.1:{_endpoints.MgmPort}";
@@ -87,7 +87,7 @@ public sealed class HttpsTests : IAsyncLifetime
     public async Task The_holder_of_a_certificate_is_who_a_rule_says()
     {
         using var ann = _authority.Sign("CN=Ann Lee, DC=example, DC=org");
-        Assert.Equal(HttpStatusCode.Forbidden, await MakeAsync("a", ann)); // no rule: nobody
+        Assert.Equal(HttpStatusCode.Forbidden, await MakeAsync("a", ann)); // no rule, so mapped to nobody
         await MapAsync("/DC=org/DC=example/CN=Ann Lee");
         Assert.Equal(HttpStatusCode.Created, await MakeAsync("a", ann));
         Assert.Equal(1001u, (await _eos.Client.StatAsync("/eos/dev/ann/a")).Attributes.Owner.Uid);

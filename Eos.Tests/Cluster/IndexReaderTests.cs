@@ -11,7 +11,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>How a disk-only node reads indexes, with its uplink and the hub of its gateway in one system.</summary>
+/// <summary>Tests index reads by a disk-only node. Its uplink and the gateway's hub share one actor system.</summary>
 public sealed class IndexReaderTests : ActorTest
 {
     private static readonly ScanIndex Scan = new("replicas", new byte[] { 7 }, default, 10);

@@ -7,7 +7,7 @@ using static Eos.Instance.InstanceProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The configuration of an instance on nodes that have a group.</summary>
+/// <summary>Tests the instance configuration when it is stored in a Raft group.</summary>
 public sealed class InstanceTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -124,7 +124,7 @@ public sealed class InstanceTests
             );
     }
 
-    /// <summary>Publish/subscribe of two systems in one process.</summary>
+    /// <summary>A fake publish/subscribe mediator for two actor systems in one process.</summary>
     private sealed class Mediator : ReceiveActor
     {
         public Mediator()

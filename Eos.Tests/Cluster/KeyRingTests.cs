@@ -10,7 +10,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Handshakes while keys are changed, and with nodes that name no level of messages.</summary>
+/// <summary>Tests handshakes during key rotation, and with older peers that announce no protocol level.</summary>
 public sealed class KeyRingTests : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -6,7 +6,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The configuration of 50 000 made-up disks, read by a node that is no member of the group.</summary>
+/// <summary>Tests reading the configuration of 50,000 simulated disks from a node outside the Raft group.</summary>
 public sealed class LargeConfigurationTests
 {
     private const int Disks = 50_000;
@@ -25,7 +25,7 @@ public sealed class LargeConfigurationTests
         var picture = await new ClusterLook(reader).TakeAsync(Soon);
         Assert.Equal(rows.ToList(), picture?.Values.ToList());
 
-        // the first and the last disk change together, after the first page
+        // The first and the last disk change together, after the first page is read.
         var pages = 0;
         var answer = new TaskCompletionSource<IAnswer>();
         new ConfigurationReading(new(Prefix, null), (page, take) => _ = AskAsync(page, take), answer.SetResult).Begin();

@@ -9,7 +9,7 @@ using static Eos.Tests.Unit.UplinkTests;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>How a view follows a node that sends only what has changed.</summary>
+/// <summary>Tests how a view tracks a node that reports only changes.</summary>
 public sealed class LinkedViewTests : ActorTest
 {
     private static readonly TimeSpan OfflineAfter = TimeSpan.FromMinutes(1);

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The network between test nodes does what it says: three actor systems that talk through it.</summary>
+/// <summary>Tests the simulated network between test nodes, using three actor systems.</summary>
 public sealed class LinksTests : IAsyncLifetime
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -43,7 +43,7 @@ public sealed class LinksTests : IAsyncLifetime
         _links.Dispose();
     }
 
-    /// <summary>Says what it hears, and remembers it.</summary>
+    /// <summary>Echoes each message and remembers the last one.</summary>
     private sealed class Parrot : ReceiveActor
     {
         private string _last = "";
@@ -65,7 +65,7 @@ public sealed class LinksTests : IAsyncLifetime
     private Task<string> Ask(int from, int to, string what, TimeSpan? within = null) =>
         ParrotOf(to, from).Ask<string>(what, within ?? Timeout);
 
-    /// <summary>What that node's parrot heard last, asked on its own node.</summary>
+    /// <summary>Returns the last message that a node's echo actor received, bypassing the network.</summary>
     private Task<string> Last(int node) => _nodes[node].ActorSelection("/user/parrot").Ask<string>("last", Timeout);
 
     [Fact]

@@ -6,7 +6,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>`debug` and `rtlog` through a gateway, of the node in this process.</summary>
+/// <summary>Tests the <c>debug</c> and <c>rtlog</c> commands through the gateway of an in-process node.</summary>
 public sealed class LogTests : ActorTest
 {
     private readonly EosInProcess _eos;

@@ -9,7 +9,7 @@ namespace Eos.Tests.Cluster;
 
 public sealed class LossWatchTests() : ActorTest(LeaderThatWaits)
 {
-    /// <summary>A member that leaves is not removed while the test runs.</summary>
+    /// <summary>Delays the cluster leader's actions, so that a leaving member is not removed during the test.</summary>
     private const string LeaderThatWaits = """
         akka.actor.provider = cluster
         akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }

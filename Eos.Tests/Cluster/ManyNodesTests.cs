@@ -6,8 +6,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// Three nodes with all roles, as <see cref="EosNode"/> starts them, on one journal: any of them serves everything, and
-/// goes without harm.
+/// Tests three nodes with all roles and one shared journal, as <see cref="EosNode"/> starts them. Any node serves any
+/// request and can be lost safely.
 /// </summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ManyNodesTests : IAsyncLifetime

@@ -7,14 +7,14 @@ using static Eos.Master.MasterProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Whole nodes in this process: the services of the master run where the role is, and nowhere else.</summary>
+/// <summary>Checks, with in-process nodes, that the master's services run only on the current master.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class MasterServicesTests
 {
     private static readonly string Master = $"/user/{MasterProtocol.Name}";
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
-    // nobody loses the role because the machine is busy
+    // Long timeouts, so that a busy machine does not cause a change of master.
     private static readonly string[] Calm =
     [
         .. RelaxedRaftTimeouts.Settings,
@@ -46,7 +46,7 @@ public sealed class MasterServicesTests
         }
     }
 
-    /// <summary>Where the service runs, and its actor.</summary>
+    /// <summary>Waits until one node runs the sweep service, and returns that node and the service's actor.</summary>
     private static Task<(int Node, IActorRef Orders)> OrdersAsync(HostedNodes nodes, IActorRef? notThis = null) =>
         Eventually.Is(
             async () =>
@@ -78,7 +78,7 @@ public sealed class MasterServicesTests
         }
     }
 
-    /// <summary>The token of the role under which the service runs.</summary>
+    /// <summary>Returns the fencing token of the master under which the service runs.</summary>
     private static ulong TokenOf(IActorRef orders) =>
         ulong.Parse(orders.Path.Parent.Name["services-".Length..], CultureInfo.InvariantCulture);
 }

@@ -5,7 +5,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The next incarnation of a node starts while the one before still closes its files.</summary>
+/// <summary>Tests a node that restarts while its previous incarnation is still closing its files.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class OwnLogTests
 {

@@ -13,7 +13,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// Who may connect to a node: holders of the client key, or of a certificate of the authorities in the node's own file.
+/// Checks that a node accepts only peers with the client key, or with a certificate from an authority in the node's
+/// certificate file.
 /// </summary>
 public sealed class RemotingTests : IAsyncDisposable
 {
@@ -47,7 +48,7 @@ public sealed class RemotingTests : IAsyncDisposable
     [InlineData(Key + "\"other\"", "it has another key")]
     public async Task Without_the_key_nobody_gets_in_and_both_sides_log_why_and_go_on(string theirs, string atTheOther)
     {
-        const string OrAtLeast = "does not accept this system's certificate"; // whose refusal comes first is chance
+        const string OrAtLeast = "does not accept this system's certificate"; // either side may reject first
         var node = Start("node", Key + "\"right\"");
         var stranger = Start("stranger", theirs);
         var heardHere = Peers.Events<Warning>(node);
@@ -60,7 +61,7 @@ public sealed class RemotingTests : IAsyncDisposable
             $"no connection with 127.0.0.1:{Peers.AddressOf(stranger).Port} (127.0.0.1), which has called"
         );
         await Line(heardThere, atTheOther, OrAtLeast);
-        // the other way round, too: whom a node calls is no better
+        // Outgoing connections are authenticated too.
         var (strangersEar, strangerHeard) = Hearing.In(stranger);
         var errors = Peers.Events<AssociationErrorEvent>(node);
         Peers.Seen(node, stranger, strangersEar).Tell("a secret");
@@ -104,7 +105,7 @@ public sealed class RemotingTests : IAsyncDisposable
         await client.Terminate();
     }
 
-    /// <summary>The first bytes of the engine of Eos 0.1, and its way to refuse: the text is logged there.</summary>
+    /// <summary>Simulates the handshake of Eos 0.1. The reply uses its rejection format, whose text it logs.</summary>
     [Fact]
     public async Task A_node_of_an_earlier_version_is_told_what_to_do()
     {
@@ -125,7 +126,7 @@ public sealed class RemotingTests : IAsyncDisposable
         await Line(refusals, "earlier version");
     }
 
-    /// <summary>The engine leaves one behind when its user ends while it is opened.</summary>
+    /// <summary>Akka.Remote leaks a connection if its owner stops while the connection is being opened.</summary>
     [Fact]
     public async Task A_connection_that_the_engine_does_not_read_is_closed()
     {
@@ -138,7 +139,10 @@ public sealed class RemotingTests : IAsyncDisposable
         await transport.Shutdown();
     }
 
-    /// <summary>It ends, or has too much to do: a client that took this for a refusal would give up for good.</summary>
+    /// <summary>
+    /// A stopping or overloaded node also closes connections. A client that took this for a rejection would never
+    /// retry.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -173,7 +177,8 @@ public sealed class RemotingTests : IAsyncDisposable
     }
 
     /// <summary>
-    /// Settings with a certificate of that authority; the file also has the one whose certificates are accepted.
+    /// Writes a certificate file and returns its settings. <c>signer</c> issues the certificate, and <c>accepted</c> is
+    /// the authority to trust.
     /// </summary>
     private string Certificate(string name, OwnAuthority signer, OwnAuthority accepted)
     {

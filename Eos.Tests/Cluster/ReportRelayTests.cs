@@ -7,7 +7,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A gateway that has just joined can place files at once: it does not wait for the next reports.</summary>
+/// <summary>Checks that a newly joined gateway can place files without waiting for the next reports.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ReportRelayTests
 {

@@ -16,7 +16,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// How a request is pursued. The directories are played by the test, and time passes only when it says so.
+/// Tests a request worker's retries and deadlines. The test acts as the directories and controls the clock.
 /// </summary>
 public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerConfig)
 {
@@ -30,7 +30,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
 
     private TestScheduler Time => (TestScheduler)Sys.Scheduler;
 
-    /// <summary>A directory that is slow would drown in what a thousand requests ask again each second.</summary>
+    /// <summary>Without backoff, the retries of thousands of requests would overwhelm a slow directory.</summary>
     [Fact]
     public void What_stays_unanswered_is_asked_again_ever_more_slowly()
     {
@@ -43,9 +43,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         }
     }
 
-    /// <summary>
-    /// What the lost node was asked is lost with it; its directories are found elsewhere from now on.
-    /// </summary>
+    /// <summary>Queries sent to the lost node are lost, and its directories restart on other nodes.</summary>
     [Fact]
     public void When_a_node_is_gone_what_is_unanswered_is_asked_again_at_once_and_soon_again()
     {
@@ -58,7 +56,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         Pass(worker, Reference.RetryInterval, asked);
     }
 
-    /// <summary>Another instance may have what this one has not: a rule of access says where.</summary>
+    /// <summary>An access rule can redirect to another instance, which may have what this one lacks.</summary>
     [Fact]
     public void What_is_refused_here_is_asked_again_where_a_rule_says_so_and_only_that()
     {
@@ -79,8 +77,8 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     /// <summary>
-    /// What an operation does between two answers is single-threaded, because it happens while the worker has its turn:
-    /// then a message without a sender is the worker's.
+    /// An operation is single-threaded because its continuations run inside the worker's message handler. The implicit
+    /// sender of their messages is therefore the worker.
     /// </summary>
     [Fact]
     public void An_operation_goes_on_within_the_turns_of_its_worker()
@@ -149,7 +147,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             await context.AskDirectoryAsync(Lookup("b"));
         });
         var asked = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, TimeSpan.Zero); // the worker starts its timer after it has asked
+        Pass(worker, TimeSpan.Zero); // the worker starts its timer after sending
         Pass(worker, Reference.PathPatience - TimeSpan.FromMilliseconds(1));
         Time.Advance(TimeSpan.FromMilliseconds(1));
         ExpectMsg("no answer");
@@ -179,7 +177,9 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         Assert.Equal(next.Op, ExpectMsg<Done>().Op);
     }
 
-    /// <param name="repeats">Of the first request: with none its timer is early for the next, else late.</param>
+    /// <param name="repeats">
+    /// The retries of the first request. With none, its timer fires too early for the next request; otherwise too late.
+    /// </param>
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
@@ -232,7 +232,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         ExpectMsg<Unknown>();
     }
 
-    /// <summary>An answer without an operation id could be taken for that of the next request.</summary>
+    /// <summary>A late response without an operation id could be mistaken for the next request's.</summary>
     [Fact]
     public void A_worker_that_may_hear_more_takes_no_other_request()
     {
@@ -246,7 +246,9 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
 
     private static DirectoryProtocol.Lookup Lookup(string name) => new(DirectoryId.Root, Ops.Next(), name, null);
 
-    /// <summary>The actor has ended the turns that this lets it begin, and has said nothing but that.</summary>
+    /// <summary>
+    /// Advances the clock, waits until the worker is idle, and checks that it sent exactly <c>says</c>.
+    /// </summary>
     private void Pass(IActorRef worker, TimeSpan time, params object[] says)
     {
         Time.Advance(time);

@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Endpoints of routes, asked over the loopback device.</summary>
+/// <summary>Tests the health polling of route endpoints over the loopback interface.</summary>
 public sealed class RouteTests : ActorTest
 {
     private readonly EosInProcess _eos;
@@ -56,7 +56,7 @@ public sealed class RouteTests : ActorTest
     private async Task<int> Sent() =>
         (await Assert.ThrowsAsync<RoutedException>(() => _eos.Client.StatAsync("/eos/far/x"))).To.Port;
 
-    /// <summary>The HTTP port of a node of another instance.</summary>
+    /// <summary>Simulates the HTTP port of a node in another instance.</summary>
     private sealed class Endpoints : IAsyncDisposable
     {
         private HttpDoors _endpoints = null!;

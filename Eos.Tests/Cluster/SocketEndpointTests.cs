@@ -13,7 +13,9 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The Unix socket of a node: whoever comes by it is who runs the process, whatever it says.</summary>
+/// <summary>
+/// Tests a node's Unix socket, which identifies a client by the user of its process, whatever the client claims.
+/// </summary>
 public sealed class SocketEndpointTests : IAsyncLifetime
 {
     private static readonly SocketSettings Reference = SocketSettings.From(
@@ -87,8 +89,8 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// The first node accepts and says nothing, the second one dies in the middle: the third has the same key and the
-    /// same names.
+    /// The first node accepts but never replies, and the second stops mid-request. The third has the same key and
+    /// namespace.
     /// </summary>
     [Fact]
     public async Task A_command_goes_on_at_the_next_node_of_the_machine_when_one_is_silent_or_dies()
@@ -151,11 +153,12 @@ public sealed class SocketEndpointTests : IAsyncLifetime
         await using var stream = new NetworkStream(socket);
         var own = Assert.IsType<string>(await SocketFrames.ReadAsync(stream, limit.Token));
         var root = new Claim(0, 0, "root", "localhost", "test");
-        await _eos.Client.VersionAsync(); // from here on the gateway answers
+        await _eos.Client.VersionAsync(); // waits until the gateway is ready
         var soon = SystemClock.Instance.Now + TimeSpan.FromMinutes(1);
         Ticket Seen(Proof credentials, uint uid) => new(credentials, uid, 0, "", "localhost", soon);
 
-        Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root)).Why); // as a holder of the client key would say it
+        // the claim that a holder of the client key sends
+        Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root)).Why);
         Assert.Equal(Errno.NotPermitted, (await RefusalAsync(root with { Door = "http" })).Why);
         Assert.Equal(
             Errno.NotPermitted,
@@ -171,7 +174,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
         );
         Assert.IsType<InstanceVersion>(await AskAsync(root with { Ticket = own }));
 
-        await stream.WriteAsync(SocketFrames.Encode(new Done(default)), limit.Token); // no client says that
+        await stream.WriteAsync(SocketFrames.Encode(new Done(default)), limit.Token); // not a valid client message
         while (await SocketFrames.ReadAsync(stream, limit.Token) is { } last)
             Assert.IsType<string>(last);
 
@@ -187,9 +190,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
         }
     }
 
-    /// <summary>
-    /// Lengths below and above what goes, names that nobody has, bodies that are no messages, frames that break off.
-    /// </summary>
+    /// <summary>Sends out-of-range lengths, unknown message names, malformed bodies and truncated frames.</summary>
     [Fact]
     public async Task Whoever_sends_garbage_is_let_go_and_the_endpoint_stays_open()
     {

@@ -11,8 +11,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// Gateway, directories, view, a filesystem over a real folder and both HTTP ports: all that a node has but sharding
-/// and remoting.
+/// Tests a node without sharding and remoting: gateway, directories, view, a filesystem on a real folder, and both HTTP
+/// ports.
 /// </summary>
 public sealed class WholeNodeTests : IAsyncLifetime
 {
@@ -176,12 +176,12 @@ public sealed class WholeNodeTests : IAsyncLifetime
         Assert.Equal((stored.File, 14ul), (info.File.Id, info.File.Content.Size));
         Assert.Equal(2, Files());
 
-        // what is wrong changes nothing
+        // An invalid range changes nothing.
         foreach (var (range, text) in new[] { ("bytes=3-2", "x"), ("bytes=0-5", "x"), ("lines=1-2", "xx"), ("", "x") })
             Assert.Equal(HttpStatusCode.BadRequest, await StatusAsync(HttpMethod.Patch, "X-Update-Range", range, text));
         Assert.Equal("z1ab45678cdefg", await _http.GetStringAsync("/eos/dev/x"));
 
-        // an upload in parts
+        // Upload a new file in parts.
         Assert.Equal(
             HttpStatusCode.NotFound,
             await StatusAsync(HttpMethod.Put, "Content-Range", "bytes 3-5/6", "def", "/eos/dev/y")

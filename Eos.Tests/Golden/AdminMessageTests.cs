@@ -6,7 +6,7 @@ using Eos.Wire;
 
 namespace Eos.Tests.Golden;
 
-/// <summary>What Hyperion carries between nodes.</summary>
+/// <summary>Tests the admin messages that nodes exchange through Hyperion.</summary>
 public sealed class AdminMessageTests
 {
     private static readonly AdminSerializer Serializer = new(null!);
@@ -29,7 +29,7 @@ public sealed class AdminMessageTests
         }
     }
 
-    /// <summary>Lines and fields are added, never changed.</summary>
+    /// <summary>Lines and fields may be added to the golden file, but never changed.</summary>
     [Fact]
     public void Types_and_fields_keep_their_names()
     {

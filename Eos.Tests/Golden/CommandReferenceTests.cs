@@ -9,7 +9,7 @@ namespace Eos.Tests.Golden;
 public class CommandReferenceTests
 {
     /// <summary>
-    /// Stale after a change of a command: `EOS_ACCEPT=1 dotnet test --filter CommandReference` writes it again.
+    /// After changing a command, regenerate the page: <c>EOS_ACCEPT=1 dotnet test --filter CommandReference</c>.
     /// </summary>
     [Fact]
     public void The_reference_of_the_command_line_is_that_of_its_commands() =>

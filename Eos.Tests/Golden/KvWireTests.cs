@@ -5,10 +5,10 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Golden;
 
-/// <summary>The bytes in the logs of replicated groups, kind by kind.</summary>
+/// <summary>Tests the encoding of each kind of Raft log entry, query and response.</summary>
 public class KvWireTests
 {
-    /// <summary>Each line: type, bytes in hexadecimal. Lines are added, never changed.</summary>
+    /// <summary>Each line of kv.txt has a type and its bytes in hex. Lines may be added, but never changed.</summary>
     [Fact]
     public void Every_kind_of_entry_question_and_answer_has_its_bytes_for_ever()
     {

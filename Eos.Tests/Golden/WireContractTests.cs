@@ -10,7 +10,9 @@ public class WireContractTests
     public void The_fields_of_every_message_are_those_of_the_contract() =>
         RepositoryFile.MustEqual("Eos.Actors/Wire/wire.contract.txt", WireContract.Write(Manifests.All));
 
-    /// <summary>Each line: manifest, bytes in hexadecimal. Lines are added, never changed.</summary>
+    /// <summary>
+    /// Each line of stored.txt has a manifest and its bytes in hex. Lines may be added, but never changed.
+    /// </summary>
     [Fact]
     public void Every_event_ever_shipped_can_be_read()
     {

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A real node is asked by systems that have one serializer of Eos only.</summary>
+/// <summary>Sends requests to a real node from actor systems that have only one of the Eos serializers.</summary>
 public sealed class AdminEncodingTests
 {
     [Fact]

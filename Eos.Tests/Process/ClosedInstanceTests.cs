@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The data folder and the Redis port of an instance that others can reach.</summary>
+/// <summary>Tests how the data folder and the Redis port of a network-accessible instance are protected.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class ClosedInstanceTests
 {

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node that all tests of the class share; each works in a directory of its own.</summary>
+/// <summary>A node shared by all tests of a class. Each test uses its own directory.</summary>
 public sealed class OneNode : IAsyncLifetime
 {
     internal EosProcess Node { get; private set; } = null!;
@@ -15,14 +15,14 @@ public sealed class OneNode : IAsyncLifetime
     public async Task DisposeAsync() => await Node.DisposeAsync();
 }
 
-/// <summary>The command line as a process against a node as a process.</summary>
+/// <summary>Tests the command line against a node, both running as processes.</summary>
 public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
 {
     private EosProcess Node => one.Node;
 
     private async Task<string> Cli(int code, params string[] args) => Told(await Node.CliAsync(args), code, args);
 
-    /// <summary>The same as a process, for what that shows more.</summary>
+    /// <summary>Runs a command in a separate process, for tests that depend on process behavior.</summary>
     private async Task<string> Program(int code, params string[] args) =>
         Told(await Node.ProgramAsync(args), code, args);
 

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test that needs other people's clients of WebDAV.</summary>
+/// <summary>Marks a test that needs third-party WebDAV clients.</summary>
 public sealed class DavFactAttribute : FactAttribute
 {
     public DavFactAttribute() =>
@@ -19,7 +19,9 @@ public sealed class DavFactAttribute : FactAttribute
         );
 }
 
-/// <summary>litmus and real clients with their defaults, against three nodes, also while one is dead.</summary>
+/// <summary>
+/// Runs litmus and real clients, with default settings, against three nodes, before and after one is killed.
+/// </summary>
 public sealed class DavProgramsTests : IDisposable
 {
     private const string Gfal = """
@@ -100,7 +102,10 @@ public sealed class DavProgramsTests : IDisposable
         Assert.True(passed == 104 && !output.Contains("WARNING"), output);
     }
 
-    /// <summary>gfal2's programs take the first Python on the path, which need not be Debian's.</summary>
+    /// <summary>
+    /// Runs a shell script. Sets <c>GFAL_PYTHONBIN</c>, because gfal2 needs Debian's Python but would use the first on
+    /// the path.
+    /// </summary>
     private async Task<string> RunAsync(string script, params string[] args)
     {
         var outcome = await Child.RunAsync(

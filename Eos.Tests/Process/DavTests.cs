@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>WebDAV beyond what litmus tests, against one node.</summary>
+/// <summary>Tests the WebDAV behavior that litmus does not cover, against one node.</summary>
 public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 {
     private readonly DavClient _dav = new(one.Node.Status.Dav);

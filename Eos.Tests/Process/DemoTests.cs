@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`eos demo`, as an installed program runs it.</summary>
+/// <summary>Tests <c>eos demo</c> as it runs from an installed program.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class DemoTests
 {

@@ -13,7 +13,7 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Real nodes with only the role fst, and real gateways, of which the first holds the group.</summary>
+/// <summary>Tests real disk-only nodes with real gateways. The first gateway hosts the metadata store.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
 {
@@ -115,7 +115,9 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
             Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
     }
 
-    /// <summary>Among 3 and among 12 nodes with disks, of which two are real.</summary>
+    /// <summary>
+    /// Checks that a node's message rate is the same among 3 and 12 disk-only nodes, two of them real.
+    /// </summary>
     private async Task TrafficDoesNotGrowAsync(EosProcess disk, EosProcess[] gateways)
     {
         var config = MadeUpNode.Configuration(First.Keytab);
@@ -127,7 +129,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
                 others.Add(new MadeUpNode(config, others.Count + 1, 1, list));
             await SeeOnlineAsync(gateways, count);
 
-            // a heartbeat to two gateways and their receipts; one more of each may fall into the time
+            // Expect heartbeats to two gateways and their acknowledgements, plus at most one extra round.
             await Eventually.Is(
                 () => MessagesAsync(disk),
                 rate => rate is > 2 and < 5.5,
@@ -225,14 +227,17 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         return outcome.Output;
     }
 
-    /// <summary>By its socket, so that this gateway answers and no other.</summary>
+    /// <summary>Runs a command through a gateway's Unix socket, so that no other gateway can respond.</summary>
     private static async Task<Outcome> RunAsync(EosProcess gateway, string command)
     {
         await using var line = new CommandLineInProcess(SocketLink.To(Path.Combine(gateway.Data, "socket")));
         return await line.RunAsync(command.Split(' '));
     }
 
-    /// <summary>Far sooner than a filesystem that only does not report is offline.</summary>
+    /// <summary>
+    /// Waits until each gateway lists <c>count</c> online filesystems. The time limit is well below the timeout for
+    /// missing reports.
+    /// </summary>
     private static async Task SeeOnlineAsync(EosProcess[] gateways, int count)
     {
         foreach (var gateway in gateways)
@@ -254,7 +259,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         return $"{health["parts"]![part]}";
     }
 
-    /// <summary>Sent and received in a second.</summary>
+    /// <summary>Measures the messages per second that a node sends and receives.</summary>
     private async Task<double> MessagesAsync(EosProcess node)
     {
         var before = await CountAsync();

@@ -8,7 +8,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node starts on the data folder that an earlier version has left.</summary>
+/// <summary>Checks that a node starts on a data folder written by an earlier version.</summary>
 public sealed class EarlierFolderTests
 {
     private const string Folder = "Eos.Tests/Golden/node-of-format-";
@@ -33,7 +33,7 @@ public sealed class EarlierFolderTests
         "deque-len q",
     ];
 
-    /// <summary>Each folder is the one before it, after the next release has run on it.</summary>
+    /// <summary>Each folder was produced by running the next release on the previous folder.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -79,7 +79,7 @@ public sealed class EarlierFolderTests
         Assert.Equal(3, state.Number("PRAGMA user_version"));
     }
 
-    /// <summary>Release 0.4.0 has created this instance, and was killed. Its credentials are examples.</summary>
+    /// <summary>Release 0.4.0 created this instance and was then killed. The credentials are only examples.</summary>
     [Fact]
     public async Task A_folder_of_format_5_has_its_files_users_teams_acls_and_bucket()
     {
@@ -200,7 +200,8 @@ public sealed class EarlierFolderTests
     private static async Task StartOnFolderAsync(EosProcess node, int format, params string[] options)
     {
         await UnpackAsync(format, node.Data);
-        var port = (await File.ReadAllTextAsync(Path.Combine(node.Data, "remoting.port"))).Trim(); // the member's name
+        // part of the Raft member's id
+        var port = (await File.ReadAllTextAsync(Path.Combine(node.Data, "remoting.port"))).Trim();
         await node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={port}", .. options]);
     }
 

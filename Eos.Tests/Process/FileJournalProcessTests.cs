@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A process whose actors write to a node's own journal is killed in the middle of it.</summary>
+/// <summary>Tests killing a process while its actors write to a node-local journal.</summary>
 public sealed class FileJournalProcessTests : IDisposable
 {
     private const int Actors = 8;
@@ -32,7 +32,7 @@ public sealed class FileJournalProcessTests : IDisposable
         Has(file, told);
     }
 
-    /// <summary>An actor whose write fails stops, as filesystems do, and begins again from what is stored.</summary>
+    /// <summary>As for filesystems, an actor whose write fails stops and recovers from its stored events.</summary>
     [ThinDiskFact]
     public async Task Without_room_writes_are_refused_and_what_was_told_before_is_there()
     {
@@ -72,7 +72,7 @@ public sealed class FileJournalProcessTests : IDisposable
     private static NodeProcess Start(string file) =>
         NodeProcess.StartSelf("writer", "journal-writer", file, "actor", Actors.ToString());
 
-    /// <summary>The number of the last event of each actor that it was told is stored.</summary>
+    /// <summary>Returns the sequence number of each actor's last acknowledged event.</summary>
     private static Dictionary<string, long> Told(NodeProcess writer) =>
         writer
             .Said.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal))

@@ -6,13 +6,13 @@ namespace Eos.Tests.Processes;
 [Collection(AloneCollection.Name)]
 public sealed class GateTests
 {
-    /// <summary>Each start costs about ten seconds of the gate. A further test with nodes belongs in a suite.</summary>
+    /// <summary>Each start adds about ten seconds to the gate. Put new tests that start nodes in a suite.</summary>
     private const int MaxNodeStarts = 24;
 
     [Fact]
     public async Task The_gate_starts_a_limited_number_of_nodes()
     {
-        if (GateNodes.Count == 0) // this test runs by itself
+        if (GateNodes.Count == 0) // This test is the only one in the run.
             await (await EosProcess.StartedAsync()).DisposeAsync();
 
         Assert.InRange(GateNodes.Count, 1, MaxNodeStarts);

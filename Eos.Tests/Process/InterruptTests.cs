@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// Ctrl-C at a real terminal: the walk shows how far it is, ends with the client, and can be taken up again.
+/// Tests Ctrl-C in a real terminal: a tree walk shows progress, stops with the client, and can be rerun.
 /// </summary>
 public class InterruptTests
 {
@@ -13,7 +13,7 @@ public class InterruptTests
     [Fact]
     public async Task A_removal_shows_progress_ends_at_control_c_and_is_completed_by_another()
     {
-        // one directory after the other, so that it takes long enough to be cut off
+        // Walk one directory at a time, so that the removal lasts long enough to interrupt.
         await using var node = await EosProcess.StartedAsync(
             "--set",
             "eos.gateway.walk-width=1",
@@ -44,13 +44,13 @@ public class InterruptTests
             Assert.True(read > 0, $"no progress was shown: {shown}");
             shown.Append(buffer, 0, read);
         }
-        await terminal.StandardInput.WriteAsync('\u0003'); // the terminal makes SIGINT of it
+        await terminal.StandardInput.WriteAsync('\u0003'); // The terminal turns this into SIGINT.
         await terminal.StandardInput.FlushAsync();
         await terminal.StandardOutput.ReadToEndAsync().WaitAsync(Limit);
         await terminal.WaitForExitAsync().WaitAsync(Limit);
         Assert.Equal(130, terminal.ExitCode);
 
-        // only the question itself runs in the gateway
+        // Wait until this query is the only request running in the gateway.
         await Eventually.Is(
             () => Good(node, "ns", "-m"),
             figures => figures.Contains("ns.requests.running=0\n", StringComparison.Ordinal),

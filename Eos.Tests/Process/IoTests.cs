@@ -7,7 +7,6 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`eos io` against one node.</summary>
 public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 {
     private readonly HttpFiles _http = new();

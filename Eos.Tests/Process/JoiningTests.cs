@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node with disks only, and what the first node does by itself, beyond the manual's examples.</summary>
+/// <summary>Tests joining a disk-only node and the first node's automatic tasks, beyond the manual.</summary>
 public sealed class JoiningTests : IAsyncLifetime
 {
     private readonly Machine _first = new("host1");
@@ -66,7 +66,7 @@ public sealed class JoiningTests : IAsyncLifetime
             text.Contains($"path={_store.Of("/away")} ") && text.Contains("=online")
         );
         Directory.Delete(_store.Of("/data2"));
-        Directory.Move(_store.Of("/data1"), _store.Of("/data2")); // back to where it is recorded, and does not run
+        Directory.Move(_store.Of("/data1"), _store.Of("/data2")); // Back to its recorded path, where it is offline.
         Assert.Equal(0, (await line.RunAsync(["fs", "add", "host2", _store.Of("/data2")])).Code);
         await UntilAsync(line, "fs ls -m 3", text =>
             text.Contains($"path={_store.Of("/data2")} ") && text.Contains("=online")
@@ -112,7 +112,7 @@ public sealed class JoiningTests : IAsyncLifetime
         var state = Path.Combine(Assert.Single(Directory.GetDirectories(other)), "state.db");
         var bytes = await File.ReadAllBytesAsync(state);
         while (bytes.AsSpan().IndexOf("roster.format"u8) is >= 0 and var at)
-            bytes[at] ^= 1; // in unused parts of pages too
+            bytes[at] ^= 1; // Includes unused parts of pages.
         await File.WriteAllBytesAsync(state, bytes);
         var damaged = await line.RunAsync(["backup", "verify", "--folder", other]);
         Assert.Equal(5, damaged.Code);
@@ -126,7 +126,7 @@ public sealed class JoiningTests : IAsyncLifetime
         );
     }
 
-    /// <summary>The node may make the folder again at any moment.</summary>
+    /// <summary>Tries to replace the directory with a file; the node may recreate it at any moment.</summary>
     private static bool TryBlock(string folder)
     {
         try

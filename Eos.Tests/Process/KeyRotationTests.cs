@@ -6,7 +6,7 @@ using Eos.Tests.Support.Chaos;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`eos key` on three nodes that move contents by TLS, while users work.</summary>
+/// <summary>Tests <c>eos key</c> under user load, on three nodes that transfer file contents over TLS.</summary>
 public sealed class KeyRotationTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A large file goes through a node, not into its memory.</summary>
+/// <summary>Tests that a node streams a large file instead of buffering it in memory.</summary>
 public sealed class LargeFileTests(ITestOutputHelper output)
 {
     private const int Block = 1 << 20;
@@ -45,7 +45,7 @@ public sealed class LargeFileTests(ITestOutputHelper output)
         Assert.InRange(after - before, 0, GrowthLimit);
     }
 
-    /// <summary>The most memory that the process has had in use, in bytes.</summary>
+    /// <summary>Returns the peak resident memory of the process, in bytes.</summary>
     private static long Peak(int pid) =>
         long.Parse(
             File.ReadLines($"/proc/{pid}/status")

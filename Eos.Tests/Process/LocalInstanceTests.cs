@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`eos up` beside nodes that do nothing but say how far they are.</summary>
+/// <summary>Tests <c>eos up</c> with fake nodes that only report their startup progress.</summary>
 public sealed class LocalInstanceTests : IAsyncLifetime
 {
     private const int TimeoutSeconds = 6;

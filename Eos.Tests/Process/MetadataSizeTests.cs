@@ -6,12 +6,12 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What the group keeps of a file.</summary>
+/// <summary>Tests how much space a file takes in the metadata store.</summary>
 public sealed class MetadataSizeTests(ITestOutputHelper output)
 {
     private const int MaxBytes = 200;
 
-    /// <summary>Directories whose pages lie in the manifest, and one with a snapshot before it rests.</summary>
+    /// <summary>Files per directory. Small ones keep pages in the manifest; the large one takes a snapshot.</summary>
     private static readonly int[] Sizes = [100, 100, 100, 100, 1600];
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class MetadataSizeTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>27 characters, of which eight are as good as random.</summary>
+    /// <summary>Returns a 27-character file name, of which eight characters are pseudo-random.</summary>
     private static string NameOf(int directory, int file) =>
         $"run{directory}-{file:d6}-{unchecked((uint)file * 2654435761):x8}.v2.root";
 }

@@ -4,7 +4,6 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`ns check` against a real node.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class NamespaceCheckTests
 {
@@ -81,7 +80,7 @@ public sealed class NamespaceCheckTests
         }
     }
 
-    /// <summary>The check runs only for one question at a time, and the node waits for it.</summary>
+    /// <summary>Pauses the check once it has stored progress, running it for only one request at a time.</summary>
     private static async Task StopOnceStoredAsync(EosProcess node, NodeProcess check)
     {
         using var limit = new CancellationTokenSource(Eventually.Timeout);

@@ -4,9 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>
-/// A node as a process: how it starts, whom it refuses, how it leaves, and clients that are in each other's way or die.
-/// </summary>
+/// <summary>Tests a node as a process: startup, rejected starts, shutdown, and clients that conflict or die.</summary>
 public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
 {
     private EosProcess Node => one.Node;
@@ -127,7 +125,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     /// <summary>
-    /// An upgrade stops all nodes first. Who forgets that must be able to start the old version again.
+    /// An upgrade requires stopping all nodes first. An operator who forgets must be able to restart the old version.
     /// </summary>
     [Fact]
     public async Task Among_nodes_of_an_earlier_version_it_says_so_ends_and_leaves_its_folder_as_it_was()
@@ -162,7 +160,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
             ];
     }
 
-    /// <summary>Whatever it gets, that version answers a frame that begins with 0x44, a reason and a text.</summary>
+    /// <summary>Simulates an older node, which replies to any input with 0x44, a reason and a text.</summary>
     private static async Task RefuseLikeAnEarlierVersionAsync(TcpListener listener)
     {
         using var caller = await listener.AcceptTcpClientAsync();

@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Files that .NET programs and HTTP clients have open, against one node.</summary>
+/// <summary>Tests files that are open in .NET programs and HTTP clients, against one node.</summary>
 public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncLifetime
 {
     private const uint User = 1234;

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>How the parts of an upload become one file, by disk and layout.</summary>
+/// <summary>Tests how the parts of a multipart upload are joined on different disks and layouts.</summary>
 public sealed class PartJoinTests
 {
     [FullDiskFact(NeedsXfs = true)]
@@ -67,7 +67,7 @@ public sealed class PartJoinTests
         }
     }
 
-    /// <summary>Bytes that it has given to files and sockets.</summary>
+    /// <summary>Returns the number of bytes that the node has written to files and sockets.</summary>
     private static long WrittenBy(EosProcess node) =>
         long.Parse(File.ReadLines($"/proc/{node.Pid}/io").Single(line => line.StartsWith("wchar")).Split(' ')[1]);
 }

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A process that appends to a Raft log is killed in the middle of it.</summary>
+/// <summary>Tests killing a process while it appends to a Raft log.</summary>
 public sealed class RaftLogProcessTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -87,7 +87,7 @@ public sealed class RaftLogProcessTests : IDisposable
         return HasAsync(file, told[^1]);
     }
 
-    /// <summary>Everything up to what was acknowledged last, and all of it as it was written.</summary>
+    /// <summary>Asserts that the log contains every entry up to the last acknowledged one, unchanged.</summary>
     private static async Task HasAsync(string file, ulong acknowledged)
     {
         var found = new TaskCompletionSource<RaftLogSlice>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What an instance of `./eos up` gets when `eos.node.host` is set.</summary>
+/// <summary>Tests the defaults of an <c>./eos up</c> instance when <c>eos.node.host</c> is set.</summary>
 public sealed class ReachableInstanceTests
 {
     [Fact]

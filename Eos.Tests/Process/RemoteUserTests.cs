@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node with a certificate and a realm of Kerberos, which moves contents by TLS only.</summary>
+/// <summary>A node with a certificate and a Kerberos realm that transfers file contents only over TLS.</summary>
 public sealed class SecuredNode : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();
@@ -59,7 +59,7 @@ public sealed class SecuredNode : IAsyncLifetime
     }
 }
 
-/// <summary>Ordinary users on other machines: they have no cluster key, and no socket.</summary>
+/// <summary>Tests ordinary users on other machines, who have neither the cluster key nor the local socket.</summary>
 public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<SecuredNode>
 {
     private const int Login = 3007,

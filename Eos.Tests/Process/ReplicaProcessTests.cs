@@ -9,7 +9,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// Three real nodes, two replicas of every file: one node is killed while files are being written, and comes back.
+/// Tests three real nodes with two replicas per file while one node is killed during writes and then restarted.
 /// </summary>
 public sealed class ReplicaProcessTests : IAsyncLifetime
 {
@@ -99,7 +99,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             }
         );
 
-    /// <summary>What lies on the disk of a filesystem but should not, or the other way round.</summary>
+    /// <summary>Describes the unexpected and missing replicas on a filesystem's disk.</summary>
     private async Task<string> DifferencesAsync(FsId fs)
     {
         var listed = new List<ListedFile>();
@@ -208,7 +208,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         Assert.Equal(3, report.Rows.Length);
     }
 
-    /// <summary>Gives its bytes in small pieces, so that there are always uploads under way.</summary>
+    /// <summary>A stream that delivers small chunks slowly, so that uploads are always in progress.</summary>
     private sealed class PacedStream(byte[] bytes) : MemoryStream(bytes)
     {
         private const int Piece = 64 << 10;

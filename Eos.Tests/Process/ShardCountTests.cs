@@ -20,7 +20,7 @@ public sealed class ShardCountTests
         await Eventually.True(() => nodes[2].Log.Contains("shards is 7 here, but stays 256"), "the node warns");
         for (var i = 0; i < Directories; i++)
         {
-            // a directory that was awake twice would not know the second name
+            // A directory that was active on two nodes at once would miss the second name.
             await nodes[0].CliAsync("mkdir", "-p", $"/eos/dev/d{i}/a");
             await nodes[2].CliAsync("mkdir", $"/eos/dev/d{i}/b");
         }

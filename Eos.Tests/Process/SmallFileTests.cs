@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What a small file costs a real node, and what becomes of it when the disk or the node fails.</summary>
+/// <summary>Tests the cost of a small file on a real node, and its durability if the disk or node fails.</summary>
 public sealed class SmallFileTests
 {
     private const int Open = 3010,
@@ -14,7 +14,7 @@ public sealed class SmallFileTests
         EndSession = 3023;
     private const string Xrdcp = "xrd.appname=xrdcp&xrd.rn=v5.5.3";
 
-    /// <summary>Sessions, leases and the totals of the directories above are commits too.</summary>
+    /// <summary>The max background commits per second, for sessions, leases and parent directory totals.</summary>
     private const int OwnCommitsASecond = 30;
 
     [CompilerFact]
@@ -25,7 +25,7 @@ public sealed class SmallFileTests
         await node.StartAsync();
         using var http = OwnHttp.Client($"http://{node.Status.Values["dav"]}", follows: false);
         await Eventually.Is(() => PutAsync(http, "first"), status => status == HttpStatusCode.Created, "it stores");
-        await CountAsync("/", 64, 2000); // the code is compiled
+        await CountAsync("/", 64, 2000); // Warm up the JIT.
 
         var (commits, own) = await CountAsync("/qdb/", 1, 500);
         Assert.InRange(commits, 500, 500 + own);
@@ -91,7 +91,7 @@ public sealed class SmallFileTests
         handle = HandleOf(await first.AskAsync(Open, "0000 0450", "/eos/dev/f"));
         Assert.Equal("bytes", (await first.AskAsync(Read, $"{handle}{0:x16}{9:x8}")).Text);
 
-        // its connection breaks before it closes them: it goes on at the data port
+        // The connection breaks before the files are closed, so the client continues on the data port.
         using var second = await RootClient.OpenedAsync(port, told: Xrdcp);
         await second.AskAsync(EndSession, Convert.ToHexString(first.Id));
         Assert.Contains("mgm.version=", (await second.AskAsync(Open, "0000 0010", "/eos/dev/f")).WholeMessage);
@@ -100,12 +100,12 @@ public sealed class SmallFileTests
         handle = HandleOf(await data.AskAsync(Open, "0000 0020", $"{upload}&{redirect.WholeMessage.Split('?')[1]}"));
         Assert.Equal(RootAnswer.Ok, (await data.AskAsync(Close, handle)).Status);
 
-        // where nothing is known of the first open, no file is replaced and no other version is read
+        // Without a record of the first open, a reopen must not replace a file or read another version.
         Assert.Contains("exists", (await second.AskAsync(Open, "0000 0020", upload)).Message);
         Assert.Contains("may have changed", (await second.AskAsync(Open, "0000 0010", "/eos/dev/f")).Message);
         HandleOf(await second.AskAsync(Open, "0000 0020", "/eos/dev/e?oss.asize=5"));
 
-        // who may open the file again and write anywhere needs his capability
+        // A client that may reopen the file and write at any offset needs a capability, so it is redirected.
         using var other = await RootClient.OpenedAsync(port, told: "xrd.appname=root&xrd.rn=v5.5.3");
         Assert.Equal(RootAnswer.Redirect, (await other.AskAsync(Open, "01a4 0468", "/eos/dev/g?oss.asize=5")).Status);
         Assert.Equal(RootAnswer.Redirect, (await other.AskAsync(Open, "0000 0450", "/eos/dev/f")).Status);

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>How `./eos` and the commands for local instances treat their words.</summary>
+/// <summary>Tests how <c>./eos</c> and the commands for local instances handle their arguments.</summary>
 public sealed class StartScriptTests : IDisposable
 {
     private readonly StartScript _script = StartScript.OfThisBuild();

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A process that applies entries to a state is killed in the middle of writing.</summary>
+/// <summary>Tests killing a process while it applies log entries to a state file.</summary>
 public sealed class StateProcessTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -19,7 +19,7 @@ public sealed class StateProcessTests : IDisposable
         for (var life = 0; life < 4; life++)
         {
             if (life > 1)
-                StateFiles.MakeOld(_folder.Of("state.db")); // converted while entries are applied
+                StateFiles.MakeOld(_folder.Of("state.db")); // The file is converted while entries are applied.
             await using var feeder = NodeProcess.StartSelf("feeder", "state", _folder.Of("state.db"));
             for (var i = 0; i < 5; i++)
                 reached = ulong.Parse(
@@ -60,7 +60,7 @@ public sealed class StateProcessTests : IDisposable
         Task Hears(string arg) => feeder.Heard(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
     }
 
-    /// <summary>The state is that of the feeder's log up to some entry; with the next ones it is still.</summary>
+    /// <summary>Asserts that the state matches a prefix of the feeder's log, also after further entries.</summary>
     private static async Task HasEachOnceAsync(string file, ulong atLeast)
     {
         var ear = new EngineEar();

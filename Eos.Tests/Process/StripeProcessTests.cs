@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Erasure-coded files on real nodes, as administrators and clients see them.</summary>
+/// <summary>Tests erasure-coded files on real nodes through the admin commands and the client.</summary>
 public sealed class StripeProcessTests
 {
     private const string Path = "/eos/dev/e/f";
@@ -112,7 +112,7 @@ public sealed class StripeProcessTests
         }
     }
 
-    /// <summary>Something happens when half of the bytes were taken.</summary>
+    /// <summary>A stream that runs a callback once half of its bytes have been read.</summary>
     private sealed class Interrupted(byte[] bytes, Func<Task> act) : MemoryStream(bytes)
     {
         private bool _hasActed;

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Files go to a tape that a program plays, and come back.</summary>
+/// <summary>Tests archiving files to a simulated tape system and retrieving them.</summary>
 public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, IDisposable
 {
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 300_000);
@@ -127,7 +127,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
         Assert.Matches("\"onDisk\":true},.*none\",\"onDisk\":false,\"error\"", await _rest.GetStringAsync(first));
 
         await PostAsync($"release/{first[^36..]}", paths);
-        await PostAsync($"release/{first[^36..]}", paths); // A repeated release ends no other request's hold.
+        await PostAsync($"release/{first[^36..]}", paths); // A repeated release does not end another request's hold.
         Assert.Equal("DISK_AND_TAPE", await LocalityAsync());
         await PostAsync($"release/{second[^36..]}", paths);
         Assert.Equal("TAPE", await LocalityAsync());

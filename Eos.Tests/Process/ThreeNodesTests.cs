@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Three real nodes with all roles: what goes on when some of them are killed, or all of them.</summary>
+/// <summary>Tests three real nodes with all roles when some or all of them are killed.</summary>
 public sealed class ThreeNodesTests(ITestOutputHelper output)
 {
     private const int Directories = 12;
@@ -86,8 +86,8 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
     }
 
     /// <summary>
-    /// The role of the third node is free when that one is killed: standbys leave it alone while that is disabled, and
-    /// take it once it is enabled.
+    /// Kills the master (the third node), and asserts that standbys take the free role only after failover is enabled
+    /// again.
     /// </summary>
     private static async Task FailOverAsync(EosNodes nodes)
     {
@@ -95,7 +95,7 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
         await nodes[2].KillAsync();
         for (var node = 0; node < 2; node++)
             await IsMaster(nodes, node, id => id.Length == 0, "the role is free");
-        // a process for each question: together they take as long as many looks of the standbys
+        // Each query starts a process, so the loop spans many polling intervals of the standbys.
         for (var i = 0; i < 6; i++)
             Assert.Equal("", await nodes.NsAsync(i % 2, "master_id", byProgram: true));
 
@@ -112,11 +112,11 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
     private static Task<string> IsMaster(EosNodes nodes, int node, Func<string, bool> good, string what) =>
         Eventually.Is(() => nodes.NsAsync(node, "master_id"), good, what);
 
-    /// <summary>Of each row the first words, which do not change from report to report.</summary>
+    /// <summary>Returns the first three fields of each row, which do not change between reports.</summary>
     private static string Ids(string rows) =>
         string.Join('\n', rows.Trim().Split('\n').Select(row => string.Join(' ', row.Split(' ').Take(3))));
 
-    /// <summary>Also of a node that has just come up and hears of the other's filesystem a little later.</summary>
+    /// <summary>Reads a file with retries, since a new node discovers other filesystems with a delay.</summary>
     private static Task<byte[]> Read(HttpFiles http, EosProcess node, string path, int seed) =>
         Eventually.Is(
             () => http.ReadAsync(node.Status.Http, path),

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Two builds with different levels in one instance.</summary>
+/// <summary>Tests two builds with different message and format levels in one instance.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class UpgradeTests(ITestOutputHelper output)
 {

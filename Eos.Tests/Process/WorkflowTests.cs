@@ -7,7 +7,7 @@ using ZstdSharp;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Workflows and the audit log of one node.</summary>
+/// <summary>Tests workflows and the audit log on one node.</summary>
 public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode>, IDisposable
 {
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 1000);
@@ -59,7 +59,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
             "closew.default.retry.max=3"
         );
         var second = await one.FolderAsync("once", $"closew.default=bash:obey:{once}");
-        // Both must be in one pass over the queue, because the next pass waits for the programs of this one.
+        // Both jobs must be in one pass over the queue, because the next pass waits for this pass's programs to exit.
         await one.CliAsync("space", "config", "default", "space.wfe=paused");
         await _http.PutAsync(Http, $"{first}/f", Bytes);
         await _http.PutAsync(Http, $"{second}/f", Bytes);

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A client that is given a port of another protocol ends with an error, without any timeout.</summary>
+/// <summary>Tests that a client given another protocol's port fails with an error instead of timing out.</summary>
 [Collection(nameof(S3Test))]
 public sealed class WrongPortTests(OneNode one)
 {

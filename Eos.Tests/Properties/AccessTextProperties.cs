@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>The parsers of POSIX ACLs, bucket policies and the limits of S3 keys.</summary>
+/// <summary>Property tests for the parsers of POSIX ACLs, bucket policies and S3 key scopes.</summary>
 public class AccessTextProperties
 {
     private const string Policy = """

@@ -6,8 +6,8 @@ using static Eos.Kv.KvProtocol;
 namespace Eos.Tests.Properties;
 
 /// <summary>
-/// A key space that is cleared part by part: bounded, whole after each part, and in the end as if it had been cleared
-/// at once.
+/// Property tests for clearing a key space in steps: each step is bounded and leaves keys consistent, and the result
+/// equals that of a single clear.
 /// </summary>
 public class ClearProperties
 {
@@ -99,7 +99,7 @@ public class ClearProperties
         }
     }
 
-    /// <summary>It says as many things as it holds, and each is found.</summary>
+    /// <summary>Asserts that a collection's length matches its contents and that every item can be read.</summary>
     private static void MustBeWhole(KvMachine machine, string key)
     {
         var (size, items) = key switch

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>The parsers of WebDAV: what is written is read back, and damaged input is refused with EINVAL.</summary>
+/// <summary>Tests that the WebDAV parsers round-trip values and reject corrupt input with EINVAL.</summary>
 public sealed class DavProperties
 {
     private const string Letters = "<>()[]\"' ,:;%&/=!?aNot0-\u00e4\0\n";

@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>The parsers of logins and third-party copies: damaged input is refused, and never allows more.</summary>
+/// <summary>Tests that the login and third-party copy parsers reject corrupt input and never grant more.</summary>
 public sealed class GridProperties
 {
     private const int Rounds = 400;
@@ -118,7 +118,7 @@ public sealed class GridProperties
     [MemberData(nameof(SeedRows))]
     public void A_damaged_token_of_Negotiate_is_read_or_refused(int seed)
     {
-        // SPNEGO with a list of mechanisms, and a token of Kerberos whose request is the bytes 1, 2, 3
+        // A SPNEGO token with a mechanism list and a Kerberos token whose request is the bytes 1, 2, 3.
         var token = Convert.FromHexString(
             "603106062b0601050502a0273025a00d300b06092a864886f712010202a2140412601006092a864886f7120102020100010203"
         );

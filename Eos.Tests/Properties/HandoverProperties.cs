@@ -8,8 +8,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Tests.Properties;
 
 /// <summary>
-/// Two directories that crash between any two events and lose, repeat and delay any message: a file is in one place all
-/// the same.
+/// Tests that a file is always in exactly one place, even if two directories crash between any two events and messages
+/// are lost, duplicated or delayed.
 /// </summary>
 public class HandoverProperties
 {
@@ -33,7 +33,7 @@ public class HandoverProperties
             Assert.Empty(world.Waiting);
         });
 
-    /// <summary>Directories with their journals, a network, and clients that wait.</summary>
+    /// <summary>Simulates directories with their journals, an unreliable network, and waiting clients.</summary>
     private sealed class World
     {
         private readonly Random _random;
@@ -59,14 +59,14 @@ public class HandoverProperties
             Tell(default, new Begin(Home, Call(), record));
         }
 
-        /// <summary>Numbers of files on their way whose commit was not answered.</summary>
+        /// <summary>The numbers of the file handovers in progress whose commit has not been answered.</summary>
         public HashSet<ulong> Waiting { get; } = [];
 
         public DirectoryState State(DirectoryId id) => _states.GetValueOrDefault(id) ?? DirectoryState.Unborn;
 
         public void Step()
         {
-            _now += TimeSpan.FromSeconds(_random.Next(5)); // nothing is under way longer than answers are remembered
+            _now += TimeSpan.FromSeconds(_random.Next(5)); // No message outlives the stored replies.
             switch (_random.Next(7))
             {
                 case 0 or 1 or 2:
@@ -88,7 +88,7 @@ public class HandoverProperties
             }
         }
 
-        /// <summary>No more faults: everything that is sent arrives.</summary>
+        /// <summary>Delivers all outstanding messages without injecting further faults.</summary>
         public void Quiet()
         {
             for (var i = 0; i < 100 && (_network.Count > 0 || !State(Home).Outbox.IsEmpty); i++)
@@ -148,7 +148,7 @@ public class HandoverProperties
                 Waiting.Add(number);
             _committed.Add(file);
             _newest[name] = file;
-            Assert.IsType<Eos.Fst.FstProtocol.Committed>(Tell(default, commit).Reply); // the server repeats it
+            Assert.IsType<Eos.Fst.FstProtocol.Committed>(Tell(default, commit).Reply); // The server retries the commit.
         }
 
         private void Crash()
@@ -164,7 +164,7 @@ public class HandoverProperties
             var at = _random.Next(_network.Count);
             var (from, message) = _network[at];
             if (_random.Next(4) > 0)
-                _network.RemoveAt(at); // else it comes once more
+                _network.RemoveAt(at); // Otherwise the message is delivered again.
             if (Tell(from, message).Reply is not IReply reply || _random.Next(4) == 0)
                 return;
             Follow(from, HandoverRules.HandleReply(State(from), reply, new Facts(_now, DirectoryModel.Settings)));

@@ -6,7 +6,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>A machine that changes to short rows on the way answers as one that keeps the long ones.</summary>
+/// <summary>Tests that switching to compact index rows does not change a state machine's results.</summary>
 public sealed class IndexFormProperties
 {
     private static readonly string[] Journals =
@@ -61,7 +61,7 @@ public sealed class IndexFormProperties
         static byte[] Spot() => Convert.FromHexString("000000000000010061");
     }
 
-    /// <summary>Numbers and bytes have an index each, as in the product.</summary>
+    /// <summary>Returns a random change. Counters and byte values use separate indexes, as in production.</summary>
     private static IndexOp ChangeOf(Random random)
     {
         var key = KeyOf(random, 1);
@@ -74,7 +74,7 @@ public sealed class IndexFormProperties
         };
     }
 
-    /// <summary>Few keys, with runs of zeros around the longest that two bytes hold.</summary>
+    /// <summary>Returns one of a few keys, with zero runs near the max length that two bytes can encode.</summary>
     private static byte[] KeyOf(Random random, int leastParts) =>
         [
             .. Enumerable

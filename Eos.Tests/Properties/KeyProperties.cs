@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>Keys that a tree can't hold as they are, changed at random, against a sorted list of versions.</summary>
+/// <summary>Compares a bucket with a sorted list of versions, for S3 keys that are not valid paths.</summary>
 public sealed class KeyProperties
 {
     private static readonly string[] Parts =
@@ -27,7 +27,7 @@ public sealed class KeyProperties
 
     private readonly BucketInMemory _bucket = new();
 
-    /// <summary>The versions of each key, the newest first. A marker has the size 0.</summary>
+    /// <summary>The versions of each key, newest first. A delete marker has size 0.</summary>
     private readonly SortedDictionary<string, List<(string Id, ulong Size)>> _model = new(NameOrder.Instance);
 
     public static TheoryData<int> SeedRows => [.. Seeds.Range(12)];
@@ -43,7 +43,7 @@ public sealed class KeyProperties
         {
             if (step % 30 == 0 && seed % 3 != 0)
                 _bucket.Versioning = chance.Next(3) == 0 ? BucketVersioning.Suspended : BucketVersioning.Enabled;
-            _bucket.Eos.AddFilesystem(1); // lost answers let time pass
+            _bucket.Eos.AddFilesystem(1); // Refresh the report, because lost replies advance the clock.
             Change(keys[chance.Next(keys.Count)], (ulong)step, chance);
             var some = keys[chance.Next(keys.Count)];
             var current = _model.GetValueOrDefault(some) is [var latest, ..] ? latest.Size : default(ulong?);
@@ -57,7 +57,7 @@ public sealed class KeyProperties
         _bucket.Eos.Settle();
         _bucket.Eos.Do(h => new CheckNamespace(h));
         Assert.Empty(_bucket.Eos.FilesOn(new(1)));
-        // no filesystem answers orders to delete here
+        // No filesystem responds to delete commands in this test.
         Assert.All(_bucket.Eos.Parts.SelectMany(part => part.Faults), fault =>
             Assert.StartsWith("filesystem 1: has 0", fault.Text)
         );

@@ -77,7 +77,7 @@ public class KvProperties
         });
 
     /// <summary>
-    /// Every command of the table with random words of few values, so that types clash and things meet.
+    /// Generates a log of random commands with few distinct arguments, so that keys collide and types clash.
     /// </summary>
     private static IEnumerable<(LogIndex, TimeSpan, IEntry)> Log(Random random)
     {

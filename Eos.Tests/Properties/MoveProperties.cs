@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Properties;
 
 /// <summary>
-/// Many renamings at once, of files and of directories, over gateways and a mover that crash, and messages that are
-/// lost, come twice, and come late.
+/// Tests many concurrent file and directory renames while gateways and the mover crash and messages are lost,
+/// duplicated or delayed.
 /// </summary>
 public class MoveProperties
 {
@@ -18,7 +18,7 @@ public class MoveProperties
     public void Renamings_that_are_cut_and_mixed_lose_nothing_and_make_no_circle() =>
         Seeds.ForAll(200, random => Law(random));
 
-    /// <summary>Where a recycle bin takes what is replaced, every file is somewhere for ever.</summary>
+    /// <summary>When the recycle bin keeps replaced files, no file ever disappears.</summary>
     [Fact]
     public void Files_that_are_replaced_are_in_the_recycle_bin() =>
         Seeds.ForAll(100, random => Law(random, replace: true));
@@ -53,7 +53,7 @@ public class MoveProperties
             var one = running[random.Next(running.Count)];
             var lasts = one.MoveNext() && one.Current is null;
             if (!lasts || random.Next(80) == 0)
-                running.Remove(one); // answered, or its gateway is gone
+                running.Remove(one); // The rename was answered, or its gateway crashed.
         }
         eos.Heal();
         eos.MustBeOneTree();
@@ -87,7 +87,7 @@ public class MoveProperties
         );
     }
 
-    /// <summary>A message that was sent before comes again.</summary>
+    /// <summary>Delivers an earlier message again.</summary>
     private static void Late(NamespaceInMemory eos, Random random)
     {
         var old = eos

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>Packs and their index are damaged, removed and put back between the runs of a disk.</summary>
+/// <summary>Tests recovery when packs and their index are damaged, deleted or rolled back between runs.</summary>
 public class PackRecoveryProperties
 {
     [Fact]
@@ -19,7 +19,7 @@ public class PackRecoveryProperties
     {
         private readonly PackBench _bench = new() { ChecksumsIndex = random.Next(4) > 0 };
 
-        /// <summary>Every state in which a pack or the index has been at a stop.</summary>
+        /// <summary>Copies of every pack and of the index, taken at each stop.</summary>
         private readonly List<(string Path, byte[] Bytes)> _backups = [];
 
         public List<string> Story { get; } = [];
@@ -42,7 +42,7 @@ public class PackRecoveryProperties
                 _bench.Tend(12);
                 Assert.Empty(_bench.FindFiles(intact => intact == 0));
 
-                // An index may name the damaged one of two equal items. A rebuild finds the other.
+                // The index may point to the damaged one of two identical items. A rebuild finds the other.
                 if (duplicated.Count > 0 && Record.Exception(_bench.CheckFiles) is DiskFault)
                 {
                     _bench.Stop();
@@ -68,7 +68,7 @@ public class PackRecoveryProperties
 
         private void ZeroPage() => Zero(pages => random.Next(pages));
 
-        /// <summary>It has the marks of a compaction.</summary>
+        /// <summary>Zeroes a pack's last page, which holds the compaction markers.</summary>
         private void ZeroLastPage() => Zero(pages => pages - 1);
 
         private void Zero(Func<int, int> choosePage)

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>Pages with checksums, and requests, as `root://` moves them.</summary>
+/// <summary>Property tests for the <c>root://</c> encoding of checksummed pages and of requests.</summary>
 public class PageProperties
 {
     [Fact]
@@ -65,7 +65,7 @@ public class PageProperties
             var bytes = new byte[new Random(seed).Next(200)];
             new Random(seed).NextBytes(bytes);
             if (bytes.Length > 23 && seed % 2 == 0)
-                bytes.AsSpan(20, 3).Clear(); // a length that may be
+                bytes.AsSpan(20, 3).Clear(); // Make the length plausible.
             using var reader = new FrameReader(new MemoryStream(bytes), TimeSpan.FromMinutes(1), default);
             try
             {
@@ -74,7 +74,7 @@ public class PageProperties
             }
             catch (InvalidDataException)
             {
-                // the connection ends
+                // Expected for invalid input; the server would close the connection.
             }
         });
     }

@@ -11,8 +11,7 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Tests.Properties;
 
 /// <summary>
-/// A directory whose pages come and go, and that dies between any two operations of its stores, against one that is
-/// wholly in memory.
+/// Compares an in-memory directory with one that loads and evicts pages and crashes between any two store operations.
 /// </summary>
 public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
 {
@@ -43,7 +42,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             deaths = deaths + film.Deaths;
             reads = reads + film.Reads;
         }
-        // else the films show nothing
+        // With too few crashes and page reads, the runs would prove nothing.
         Assert.True(deaths > 2 * Films && reads > 20 * Films, $"{deaths} deaths, {reads} pages read");
     }
 
@@ -123,7 +122,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         }
 
         /// <summary>
-        /// All entries are there, and the store has the pages of the last two manifests and no others.
+        /// Asserts that all entries exist and that the store holds exactly the pages of the last two manifests.
         /// </summary>
         private async Task IsWholeAndStoredOnce()
         {
@@ -252,7 +251,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             }
         }
 
-        /// <summary>Files that wait for their deletion, one that does not, and one that never was.</summary>
+        /// <summary>Returns the ids of files awaiting deletion, one live file and one that never existed.</summary>
         private IEnumerable<FileId> Removed(List<FileEntry> files, ulong number) =>
             _model
                 .State.Detached.All.OfType<DetachedEntry>()
@@ -262,7 +261,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
                 .OrderBy(_ => _random.Next());
 
         /// <summary>
-        /// What is read where it is stored is what the directory would say, also while it takes a snapshot.
+        /// Asserts that reading directly from storage gives the directory's own reply, even during a snapshot.
         /// </summary>
         private async Task Peek()
         {
@@ -299,7 +298,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         }
 
         /// <summary>
-        /// Says these at once, and again after each death; what is answered must be what the one in memory answers.
+        /// Sends the messages together, resends them after each crash, and compares the replies with the model's.
         /// </summary>
         private async Task<object?> Say(params IForDirectory[] messages)
         {
@@ -328,7 +327,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             return answer;
         }
 
-        /// <summary>Nothing of this film reaches the disk of the next one.</summary>
+        /// <summary>Stops the directory and drains its stores, so that nothing reaches the next run's disk.</summary>
         private async Task End()
         {
             _disk.Restart(0);
@@ -338,9 +337,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             await persistence.SnapshotStoreFor("").Ask<ActorIdentity>(new Identify(0), TimeSpan.FromSeconds(60));
         }
 
-        /// <summary>
-        /// The directory dies, if it lives, and wakes; its stores will burn after so many operations.
-        /// </summary>
+        /// <summary>Starts or restarts the directory. Its stores fail after the given number of operations.</summary>
         private async Task Start(int operations)
         {
             _disk.Restart(0);

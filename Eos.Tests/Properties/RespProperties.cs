@@ -72,8 +72,8 @@ public class RespProperties
     }
 
     /// <summary>
-    /// Feeds the bytes in pieces of one to many, each time in segments of any size, some of them empty; what was not
-    /// consumed comes again.
+    /// Parses the bytes in random increments, each split into random and possibly empty segments. Unconsumed bytes are
+    /// passed again.
     /// </summary>
     private static List<RespCommand> Read(byte[] bytes, Random random)
     {

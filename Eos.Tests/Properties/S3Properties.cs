@@ -11,7 +11,7 @@ using ObjectAttributes = Eos.Api.ObjectAttributes;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>The parsers of S3: what is written is read back, and damaged input is refused in its words.</summary>
+/// <summary>Tests that the S3 parsers round-trip values and reject corrupt input with an S3 error.</summary>
 public sealed class S3Properties
 {
     private const string Secret = "a secret of forty characters, more or less";
@@ -209,7 +209,7 @@ public sealed class S3Properties
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
-    /// <returns>Null: it is not signed.</returns>
+    /// <summary>Verifies a request's signature and returns the request, or null if it is not signed.</summary>
     private static async Task<S3Request?> CheckedAsync(string method, string target, params (string, string)[] headers)
     {
         var request = new S3Request(method, target, [("host", "h:1"), .. headers], []);
@@ -232,7 +232,7 @@ public sealed class S3Properties
 
     private static Task ReadOrRefusedAsync(Func<object?> read) => OrRefusedAsync(() => Task.FromResult(read()));
 
-    /// <returns>Null: it was refused as a fault of the client. Any other failure fails the test.</returns>
+    /// <summary>Returns null if <c>read</c> fails with a client error or 501. Other errors fail the test.</summary>
     private static async Task<T?> OrRefusedAsync<T>(Func<Task<T?>> read)
         where T : class
     {

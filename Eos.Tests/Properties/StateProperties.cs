@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Properties;
 
 /// <summary>
-/// A state file is the table in memory, whatever is written when, and after any crash the table as it was at its mark.
+/// Tests that a state file always matches the in-memory table, and after a crash matches the table as of its mark.
 /// </summary>
 public class StateProperties
 {
@@ -35,7 +35,7 @@ public class StateProperties
                     continue;
                 state.Close();
                 if (random.Next(2) == 0)
-                    StateFiles.MakeOld(folder.Of("state.db")); // converted while it is used
+                    StateFiles.MakeOld(folder.Of("state.db")); // The file is converted while it is in use.
                 state = StateFiles.Open(folder.Of("state.db"), knobs);
                 actual = new Rows(state);
                 Assert.Equal(model.Mark, state.Mark);
@@ -49,7 +49,7 @@ public class StateProperties
         ForAllSeeds(random =>
         {
             using var folder = new TemporaryFolder();
-            // or a copy of two files would not be what a crash leaves
+            // Prevent checkpoints, or a copy of the two files would differ from what a crash leaves.
             var knobs = StateFiles.Knobs("checkpoint-after = 1 GiB");
             var model = new MemoryStore();
             var history = new Dictionary<ulong, List<(string, string)>> { [0] = [] };
@@ -117,7 +117,7 @@ public class StateProperties
             .. store.Between(range.From, range.Until),
         ];
 
-    /// <summary>Also some that are long, and alike for long.</summary>
+    /// <summary>Returns a random key. Some keys are long and share a long prefix.</summary>
     private static byte[] Key(Random random)
     {
         var k = (byte)random.Next(Keys);

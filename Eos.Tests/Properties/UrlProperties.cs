@@ -70,8 +70,8 @@ public sealed class UrlProperties : IDisposable
     }
 
     /// <summary>
-    /// What a client asks for is what the gateway is asked for, and what each redirect names, be it to the data port or
-    /// to another instance.
+    /// The requested path reaches the gateway unchanged and appears in every redirect, whether to the data port or to
+    /// another instance.
     /// </summary>
     [Fact]
     public async Task A_path_survives_every_redirect()
@@ -100,7 +100,7 @@ public sealed class UrlProperties : IDisposable
         }
     }
 
-    /// <summary>As a server has it: up to the first question mark, decoded once.</summary>
+    /// <summary>Extracts the path as a server does: up to the first question mark, decoded once.</summary>
     private static string PathOf(string url)
     {
         var path = url.Split('?', '#')[0];

@@ -8,7 +8,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Properties;
 
-/// <summary>What follows the changes of a view says the same as a look through all its filesystems.</summary>
+/// <summary>Tests that a view's incrementally updated indexes agree with a full scan of its filesystems.</summary>
 public sealed class ViewIndexProperties
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);

@@ -1,10 +1,10 @@
 namespace Eos.Tests.Scenarios;
 
-/// <summary>Scenarios E: access control lists.</summary>
+/// <summary>Scenarios E: access control lists (ACLs).</summary>
 [Collection(WholeInstance.Name)]
 public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
 {
-    private const string Daemon = "-r 6 6"; // daemon (2) may read everything: somebody else shows more
+    private const string Daemon = "-r 6 6"; // Not daemon (uid 2), which may read everything.
 
     [Fact]
     public async Task E64_There_must_be_a_directory_and_a_list()

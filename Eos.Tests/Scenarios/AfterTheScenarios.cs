@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>What the scenarios leave behind. Tests that run alone begin when all others have ended.</summary>
+/// <summary>Checks the namespace after the scenarios. Tests that run alone start after all others finish.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class AfterTheScenarios
 {
@@ -12,7 +12,7 @@ public sealed class AfterTheScenarios
     [Fact]
     public Task It_does_so_too_when_one_node_was_lost() => HasNoDifferencesAsync(new ScenarioInstanceWithoutOne());
 
-    /// <summary>An instance that had no scenarios in this run is started and looked at all the same.</summary>
+    /// <summary>Asserts that no differences were found. Starts the instance if it ran no scenarios.</summary>
     private static async Task HasNoDifferencesAsync(ScenarioInstance instance)
     {
         if (!ScenarioInstance.Differences.ContainsKey(instance.GetType()))

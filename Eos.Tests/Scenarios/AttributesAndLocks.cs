@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>Scenarios C: attributes, locks, limits of size, who counts as the owner.</summary>
+/// <summary>Scenarios C: attributes, locks, size limits and effective ownership.</summary>
 [Collection(WholeInstance.Name)]
 public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(instance)
 {

@@ -4,9 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>
-/// Scenarios A 1 to 17, 26 and 27: uploads and rights, ids, names that are not there, files that were removed.
-/// </summary>
+/// <summary>Scenarios A 1 to 17, 26 and 27: uploads, permissions, ids, missing paths and removed files.</summary>
 public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(instance)
 {
     [Fact]
@@ -158,10 +156,10 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
         Assert.Contains("tombstone", await Fails($"fileinfo fid:{fid} -m"));
     }
 
-    /// <summary>A filesystem that never says that it has deleted anything: there is none of that number.</summary>
+    /// <summary>The id of a filesystem that does not exist and therefore never confirms a deletion.</summary>
     private const uint Silent = 60000;
 
-    /// <summary>The record is gone when the last replica is.</summary>
+    /// <summary>Waits until the file record is removed, which happens when its last replica is deleted.</summary>
     private Task IsGone(string fxid) =>
         Eventually.Is(
             () => Instance.RunAsync($"fileinfo fxid:{fxid}"),

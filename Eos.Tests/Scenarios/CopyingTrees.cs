@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>`cp -r` of trees in which not everything can be copied: all else is, and what is left is named.</summary>
+/// <summary>Tests that <c>cp -r</c> reports the entries that it cannot copy and copies everything else.</summary>
 [Collection(WholeInstance.Name)]
 public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
 {
@@ -18,7 +18,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
         Write("sub/good", "22");
     }
 
-    // .NET does not delete what it can't name
+    // Use rm, because .NET cannot delete entries with invalid names or overlong paths.
     public override Task DisposeAsync() => Child.RunAsync("rm", ["-rf", _tree]);
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     [Fact]
     public async Task A_file_that_can_not_be_read_and_names_that_are_no_text_are_named()
     {
-        File.CreateSymbolicLink(Path.Combine(_tree, "unreadable"), "/proc/self/mem"); // also for root
+        File.CreateSymbolicLink(Path.Combine(_tree, "unreadable"), "/proc/self/mem"); // Unreadable even for root.
         await Child.RunAsync("bash", ["-c", "cd \"$0\"; touch $'bad\\377'; mkdir $'folder\\377'", _tree]);
         await Copies(
             Errno.Invalid,
@@ -107,7 +107,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
 
         var pipe = Path.Combine(_tree, "pipe");
         await Child.RunAsync("mkfifo", [pipe]);
-        var writing = Task.Run(() => File.WriteAllText(pipe, "through a pipe")); // waits for whoever reads
+        var writing = Task.Run(() => File.WriteAllText(pipe, "through a pipe")); // Blocks until there is a reader.
         await Ok("cp", pipe, $"{D}/piped");
         await writing;
         Assert.Equal("through a pipe"u8.ToArray(), await Down($"{D}/piped"));
@@ -134,7 +134,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
             Assert.Contains(left, outcome.Error);
         foreach (var name in new[] { "good", longest, "sub/good" })
             Assert.Equal(OneK, await File.ReadAllBytesAsync(Path.Combine(target, name)));
-        Assert.Equal(5, Directory.GetFileSystemEntries(target).Length); // no parts are left
+        Assert.Equal(5, Directory.GetFileSystemEntries(target).Length); // No partial files remain.
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     /// <summary>
-    /// Copies the tree: the good files arrive, the others are named on standard error, each in a line that is given.
+    /// Copies the tree. Asserts that the good files arrive and each <c>left</c> text is in exactly one error line.
     /// </summary>
     private async Task<string> Copies(Errno first, params string[] left)
     {

@@ -3,8 +3,8 @@ using Eos.Namespace;
 namespace Eos.Tests.Scenarios;
 
 /// <summary>
-/// Commands about trees, where a directory has more entries than there are in a page, and than it remembers operations
-/// of one client.
+/// Tests recursive commands on a directory whose entry count exceeds both the page size and the number of operations
+/// that it retains per client.
 /// </summary>
 [Collection(WholeInstance.Name)]
 public sealed class ManyEntries(ScenarioInstance instance) : Scenario(instance)

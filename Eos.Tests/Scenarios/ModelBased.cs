@@ -7,8 +7,8 @@ using FsCheck.Fluent;
 namespace Eos.Tests.Scenarios;
 
 /// <summary>
-/// Random commands on a small tree, by the real command line, against a model in memory: the same results, the same
-/// errnos, the same tree in the end.
+/// Runs random commands on a small tree through the real command line, and compares the results, errnos and final tree
+/// with an in-memory model.
 /// </summary>
 public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
 {
@@ -41,7 +41,7 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
             new(TreeVerb.Look, 4007, "/b/c", "", ""),
         ]);
 
-    /// <summary>A sequence that fails is told without the commands that do not matter.</summary>
+    /// <summary>Shrinks a failing sequence by omitting one command at a time.</summary>
     private static IEnumerable<TreeCommand[]> Shorter(TreeCommand[] commands) =>
         Enumerable
             .Range(0, commands.Length)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>Scenarios A 31 to 37: owners, tags, views, sums of trees, times.</summary>
+/// <summary>Scenarios A 31 to 37: owners, location tags, views, tree totals and times.</summary>
 [Collection(WholeInstance.Name)]
 public sealed class OwnersAndTrees(ScenarioInstance instance) : Scenario(instance)
 {

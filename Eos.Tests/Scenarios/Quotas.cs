@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>Scenarios F: quota, in a space where it counts.</summary>
+/// <summary>Scenarios F: quotas, in a space that enforces them.</summary>
 [Collection(WholeInstance.Name)]
 public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Tests.Scenarios;
 
-/// <summary>Scenario 97: what has been in the bin for too long goes by itself, once so much of it is used.</summary>
+/// <summary>Scenario 97: expired recycle bin entries are purged once usage exceeds the configured ratio.</summary>
 [Collection(WholeInstance.Name)]
 public sealed class RecycleCleaning(ScenarioInstance instance) : Scenario(instance)
 {
@@ -49,7 +49,7 @@ public sealed class RecycleCleaning(ScenarioInstance instance) : Scenario(instan
         );
     }
 
-    /// <summary>As if it had been removed so many days ago.</summary>
+    /// <summary>Backdates a recycled file by moving it to the bin directory of an earlier day.</summary>
     private async Task Redate(string name, int days)
     {
         var path = Assert.Single(Lines(await Ok("find", "-f", Bin)), line =>

@@ -5,20 +5,19 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Scenarios;
 
 /// <summary>
-/// What all scenarios have in common: a directory of their own, command lines that must succeed or fail, files to
-/// upload.
+/// Base class of the scenarios: provides a test directory, helpers that run commands, and sample files.
 /// </summary>
 public abstract class Scenario(ScenarioInstance instance) : IAsyncLifetime
 {
     private static int _last;
 
-    /// <summary>The test directory of the instance.</summary>
+    /// <summary>The parent of all test directories.</summary>
     protected const string T = "/eos/dev/test";
 
-    /// <summary>Before a command: nobody.</summary>
+    /// <summary>The command prefix that runs a command as the user nobody.</summary>
     protected const string Nobody = "-r 99 99";
 
-    /// <summary>A fresh directory.</summary>
+    /// <summary>This test's own directory, which is initially empty.</summary>
     protected string D { get; } = $"{T}/case{Interlocked.Increment(ref _last)}";
 
     internal ScenarioInstance Instance => instance;
@@ -27,20 +26,20 @@ public abstract class Scenario(ScenarioInstance instance) : IAsyncLifetime
 
     public virtual Task DisposeAsync() => Task.CompletedTask;
 
-    /// <summary>The line must succeed; what it printed.</summary>
+    /// <summary>Runs a command line, asserts that it succeeds, and returns its output.</summary>
     protected async Task<string> Ok(string line) => Good(await instance.RunAsync(line), line);
 
-    /// <summary>The same in words, where a line would need quoting.</summary>
+    /// <summary>Runs a command given as separate arguments, asserts that it succeeds, and returns its output.</summary>
     protected async Task<string> Ok(params string[] args) =>
         Good(await instance.RunAsync(args, ""), string.Join(' ', args));
 
-    /// <summary>The line must fail; what it printed as error.</summary>
+    /// <summary>Runs a command line, asserts that it fails, and returns its error output.</summary>
     protected async Task<string> Fails(string line) => Bad(await instance.RunAsync(line), line);
 
     protected async Task<string> Fails(params string[] args) =>
         Bad(await instance.RunAsync(args, ""), string.Join(' ', args));
 
-    /// <summary>The line must fail with that errno.</summary>
+    /// <summary>Runs a command line and asserts that it fails with the given errno.</summary>
     protected async Task Fails(Errno why, string line)
     {
         var outcome = await instance.RunAsync(line);
@@ -50,19 +49,19 @@ public abstract class Scenario(ScenarioInstance instance) : IAsyncLifetime
         );
     }
 
-    /// <summary>The exit code, whatever it is.</summary>
+    /// <summary>Runs a command line and returns its exit code.</summary>
     protected async Task<int> Code(string line) => (await instance.RunAsync(line)).Code;
 
     protected async Task<string> Output(string line) => (await instance.RunAsync(line)).Output;
 
-    /// <summary>Stores bytes under a path, as somebody.</summary>
+    /// <summary>Uploads bytes to a path, optionally as another user.</summary>
     protected Task Up(byte[] bytes, string path, string role = "") =>
         Ok($"{role} cp -s {instance.Local(bytes)} '{path}'");
 
     protected Task<string> UpFails(byte[] bytes, string path, string role = "") =>
         Fails($"{role} cp -s {instance.Local(bytes)} '{path}'");
 
-    /// <summary>The bytes of a path.</summary>
+    /// <summary>Downloads a file and returns its contents.</summary>
     protected async Task<byte[]> Down(string path, string role = "")
     {
         var local = instance.LocalName();
@@ -73,23 +72,23 @@ public abstract class Scenario(ScenarioInstance instance) : IAsyncLifetime
     protected Task<string> DownFails(string path, string role = "") =>
         Fails($"{role} cp -s '{path}' {instance.LocalName()}");
 
-    /// <summary>One value of `fileinfo -m`; empty if it is not there.</summary>
+    /// <summary>Returns one value from <c>fileinfo -m</c>, or an empty string if the key is missing.</summary>
     protected async Task<string> Info(string path, string key) => Value(await Ok("fileinfo", path, "-m"), key);
 
-    /// <summary>The value of a key among blanks: `key=value`.</summary>
+    /// <summary>Returns the value of a key in a line of space-separated <c>key=value</c> pairs.</summary>
     protected static string Value(string line, string key) =>
         Regex.Match(line, $@"(?:^|\s){Regex.Escape(key)}=(\S*)").Groups[1].Value;
 
     protected static string[] Lines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Asks until the answer is good.</summary>
+    /// <summary>Repeats a query until its result satisfies the condition.</summary>
     protected static Task<string> Settles(Func<Task<string>> question, Func<string, bool> good, string what) =>
         Eventually.Is(question, good, what);
 
-    /// <summary>1 KiB of "y" and line ends.</summary>
+    /// <summary>1 KiB of "y" lines, as <c>yes</c> prints them.</summary>
     protected static byte[] OneK { get; } = Yes(1024);
 
-    /// <summary>1 024 000 bytes of the same.</summary>
+    /// <summary>1,024,000 bytes of "y" lines.</summary>
     protected static byte[] OneM { get; } = Yes(1_024_000);
 
     protected static byte[] Passwd { get; } =

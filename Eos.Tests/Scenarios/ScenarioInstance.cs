@@ -5,8 +5,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Scenarios;
 
 /// <summary>
-/// A real instance that all scenarios share: three nodes with three filesystems each, every node a process. The command
-/// line runs in this process.
+/// The instance that all scenarios share: three node processes with three filesystems each. The command line client
+/// runs in the test process.
 /// </summary>
 public class ScenarioInstance : IAsyncLifetime
 {
@@ -15,7 +15,7 @@ public class ScenarioInstance : IAsyncLifetime
     private TemporaryFolder? _scratch;
     private int _files;
 
-    /// <summary>How many of the three nodes are killed before the first scenario.</summary>
+    /// <summary>The number of nodes that are killed before the first scenario.</summary>
     protected virtual int Killed => 0;
 
     internal EosNodes Nodes => _nodes!;
@@ -41,7 +41,7 @@ public class ScenarioInstance : IAsyncLifetime
         await Eventually.Is(() => RunAsync("mkdir -p /eos/dev/test"), o => o.Code == 0, "the instance serves");
     }
 
-    /// <summary>What instances had left behind when they ended, for <see cref="AfterTheScenarios"/>.</summary>
+    /// <summary>The inconsistencies found in each instance at shutdown, for <see cref="AfterTheScenarios"/>.</summary>
     internal static ConcurrentDictionary<Type, string> Differences { get; } = new();
 
     public async Task DisposeAsync()
@@ -68,7 +68,7 @@ public class ScenarioInstance : IAsyncLifetime
         }
     }
 
-    /// <summary>Runs one line, words as a shell splits them.</summary>
+    /// <summary>Splits a command line as a shell would, and runs it.</summary>
     internal Task<Outcome> RunAsync(string line) =>
         ArgumentSplitter.TrySplit(line, out var args, out var problem)
             ? RunAsync(args, "")
@@ -76,7 +76,7 @@ public class ScenarioInstance : IAsyncLifetime
 
     internal Task<Outcome> RunAsync(IReadOnlyList<string> args, string input) => _line!.RunAsync(args, input);
 
-    /// <summary>A local file with these bytes.</summary>
+    /// <summary>Creates a local file with the given contents and returns its path.</summary>
     internal string Local(byte[] bytes)
     {
         var path = _scratch!.Of($"f{Interlocked.Increment(ref _files)}");
@@ -84,26 +84,26 @@ public class ScenarioInstance : IAsyncLifetime
         return path;
     }
 
-    /// <summary>A local path that is not there.</summary>
+    /// <summary>Returns a local path that does not exist yet.</summary>
     internal string LocalName() => _scratch!.Of($"f{Interlocked.Increment(ref _files)}");
 
     private static int Count(string text, string part) => text.Split(part).Length - 1;
 }
 
-/// <summary>The same with one node killed: what a user does every day works on the two others.</summary>
+/// <summary>A scenario instance with one node killed. Everyday operations must work on the other two.</summary>
 public sealed class ScenarioInstanceWithoutOne : ScenarioInstance
 {
     protected override int Killed => 1;
 }
 
-/// <summary>All scenarios, one after the other, on one instance.</summary>
+/// <summary>Runs all scenarios sequentially on one instance.</summary>
 [CollectionDefinition(Name)]
 public sealed class WholeInstance : ICollectionFixture<ScenarioInstance>
 {
     public const string Name = "scenarios";
 }
 
-/// <summary>Those scenarios again that touch every part, while one of the three nodes is down.</summary>
+/// <summary>Reruns the scenarios that exercise every component while one of the three nodes is down.</summary>
 [CollectionDefinition(Name)]
 public sealed class InstanceWithoutOne : ICollectionFixture<ScenarioInstanceWithoutOne>
 {

@@ -3,8 +3,8 @@ using Eos.Tests.Support.Raft;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// How long a group is without a leader when nothing fails but the leader: rarely longer than one election takes. Each
-/// seed gives the same times each time.
+/// Checks that a Raft group that loses only its leader rarely needs more than one election to replace it. The times are
+/// deterministic for each seed.
 /// </summary>
 public class FailoverTimes
 {

@@ -3,8 +3,8 @@ using Eos.Tests.Support.Raft;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// The real machine replicated by simulated members: nodes with drifting clocks take a shard one after the other, and
-/// what they send comes late.
+/// Runs the real state machine on simulated Raft members. Nodes with drifting clocks take over a shard in turn, and
+/// their messages are delayed.
 /// </summary>
 public class FencingSimulation
 {

@@ -4,9 +4,8 @@ using Eos.Master;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// Nodes that start, die, pause and lose answers while they form a cluster, over a store that is linearizable as the
-/// Raft group is. After every step at most one cluster has members that serve; when the trouble ends, everyone is in
-/// one.
+/// Simulates cluster formation over a linearizable store while nodes start, crash, pause and lose responses. After
+/// every step at most one cluster has serving members. Once the faults end, all nodes are in one cluster.
 /// </summary>
 public sealed class FormationSimulation
 {
@@ -20,10 +19,7 @@ public sealed class FormationSimulation
             new World(seed, nodes).Run();
     }
 
-    /// <summary>
-    /// One pair does not hear each other: one of the two stays out, the same for as long as the cut lasts; all are in
-    /// when it is over.
-    /// </summary>
+    /// <summary>The same node stays excluded for the whole partition, and rejoins when the partition heals.</summary>
     [Theory]
     [InlineData(4, 40, 3)]
     [InlineData(5, 20, 5)]
@@ -62,7 +58,8 @@ public sealed class FormationSimulation
         private (int, int)? _cut;
 
         /// <summary>
-        /// One incarnation. <see cref="Engine"/>: the engine's cluster that admitted it; each is told by its founder.
+        /// One incarnation of a node. <see cref="Engine"/> holds the members of the Akka cluster that admitted it; each
+        /// founder creates a distinct set.
         /// </summary>
         private sealed class Node(Incarnation self)
         {
@@ -71,7 +68,7 @@ public sealed class FormationSimulation
             public Contacts Contacts = Contacts.None;
             public readonly Queue<FormationInput> Inbox = new();
 
-            /// <summary>What it has read of the store and not yet acted on: others may write meanwhile.</summary>
+            /// <summary>The store contents that the node has read but not yet acted on. They may be stale.</summary>
             public (ClusterRoll Roll, ImmutableHashSet<Incarnation> Sessions)? Seen;
             public HashSet<Incarnation>? Engine;
             public ImmutableArray<string> Asking = [];
@@ -187,7 +184,7 @@ public sealed class FormationSimulation
                 return;
             if (!(_sessions.TryGetValue(node.Self.Node, out var until) && until > _now))
             {
-                Start(i); // it lost its session: it ends, and the next incarnation begins
+                Start(i); // The session has expired, so the node restarts.
                 return;
             }
             _sessions[node.Self.Node] = _now + Session;
@@ -224,7 +221,7 @@ public sealed class FormationSimulation
             );
 
         /// <summary>
-        /// Whoever runs and is not cut off answers before the next look; a node asks all that it knows.
+        /// Probes all members that the node knows. Every running, reachable one replies before the next poll.
         /// </summary>
         private LinksSeen See(Node node)
         {
@@ -319,8 +316,8 @@ public sealed class FormationSimulation
         }
 
         /// <summary>
-        /// The engine: whoever was asked admits, also late; a welcomed node is up once all members without a session
-        /// are downed.
+        /// Simulates Akka cluster membership. Any contacted member admits the node, possibly late. The node is up once
+        /// all members without a session are downed.
         /// </summary>
         private void Advance(Node node)
         {

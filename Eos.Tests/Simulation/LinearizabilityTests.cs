@@ -31,7 +31,7 @@ public class LinearizabilityTests
         Assert.False(Linearizability.Holds([Write(1, 0), Read(1, 1, 2), Write(2, 3, 4), Read(1, 5, 6)]));
     }
 
-    /// <summary>Short histories of every kind, right and wrong, judged by a search through all orders.</summary>
+    /// <summary>Compares the checker with an exhaustive search on short random histories, valid and invalid.</summary>
     [Fact]
     public void It_agrees_with_wing_and_gong()
     {
@@ -53,7 +53,7 @@ public class LinearizabilityTests
                 var start = chances.Below(20);
                 calls.Add(Read(chances.Below(writes + 1), start, start + chances.Below(spread)));
             }
-            // the search wants them in order, and knows nothing of writes that never happened
+            // The search needs sorted calls, without the writes that never took effect.
             var read = calls.Where(c => !c.IsWrite).Select(c => c.Value).ToHashSet();
             var expected = WingGong.Holds([
                 .. calls.Where(c => c.End != long.MaxValue || read.Contains(c.Value)).OrderBy(c => c.Start),

@@ -9,7 +9,7 @@ public class OpenFilesSimulation
     {
         var commits = 0;
         var services = new HashSet<string>();
-        for (var seed = 3ul; seed <= 32; seed++) // thirty stories; a group is drained only in the last
+        for (var seed = 3ul; seed <= 32; seed++) // Only the last seed drains a group.
         {
             var film = OpenFilesFilm.Show(seed);
             commits += film.Model.Commits;
@@ -22,11 +22,11 @@ public class OpenFilesSimulation
     }
 
     [Theory]
-    [InlineData(194ul)] // a refused copy is discarded late
-    [InlineData(908ul)] // LRU removes a file that has replaced one which is being updated
-    [InlineData(1378ul)] // a rename replaces a file that is being updated, by one that needs repair
-    [InlineData(2509ul)] // a write begins while the draft is being committed for another writer
-    [InlineData(2585ul)] // a crash leaves a copy beside an item, and the file is deleted before the sweep
+    [InlineData(194ul)] // A rejected copy is discarded late.
+    [InlineData(908ul)] // LRU removes a file that replaced a file under update.
+    [InlineData(1378ul)] // A rename replaces a file under update with one that needs repair.
+    [InlineData(2509ul)] // A write begins while the draft is being committed for another writer.
+    [InlineData(2585ul)] // A crash leaves a copy beside an item; the file is deleted before the sweep.
     public void A_rare_story_ends_well(ulong seed) => Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
 
     [Fact]
@@ -35,7 +35,7 @@ public class OpenFilesSimulation
         for (var seed = 1ul; seed <= 4; seed++)
             Assert.Equal(Tell(seed), Tell(seed));
 
-        // An update gives its later opens random ids.
+        // Open ids are cut off because an update gives its later opens random ids.
         static List<string> Tell(ulong seed) =>
             [.. OpenFilesFilm.Show(seed).World.Story.Select(line => line.Split(" of open ")[0])];
     }

@@ -6,7 +6,7 @@ using Eos.Tests.Support.Raft;
 
 namespace Eos.Tests.Simulation;
 
-/// <summary>One disk with small packs, whose process dies at any call, and whose calls fail.</summary>
+/// <summary>Simulates one disk with small packs, where any call may fail or crash the process.</summary>
 public class PackSimulation
 {
     [Fact]
@@ -40,7 +40,7 @@ public class PackSimulation
         private readonly Chances _chances;
         private readonly SimDisk _medium;
 
-        /// <summary>What a directory would know: the bytes of each file that was committed.</summary>
+        /// <summary>The expected state, as a directory would record it: the contents of each committed file.</summary>
         private readonly Dictionary<FileId, (OpenId Open, byte[] Bytes)> _files = [];
         private readonly HashSet<FileId> _deleting = [];
         private readonly HashSet<string> _packs = [];
@@ -58,7 +58,7 @@ public class PackSimulation
 
         private IDisk Disk => _disk;
 
-        /// <returns>How many packs were compacted.</returns>
+        /// <returns>The number of packs that were compacted.</returns>
         public int Go()
         {
             Start();
@@ -140,7 +140,7 @@ public class PackSimulation
                 _medium.CutPower();
         }
 
-        /// <summary>A new process, which does what its sweep and its list of deletions would.</summary>
+        /// <summary>Simulates a process start, including the pending deletions and the startup sweep.</summary>
         private void Start(PackLimits? limits = null)
         {
             _volume?.IsDead = true;
@@ -172,7 +172,7 @@ public class PackSimulation
 
         private void Upload() => Store(new FileId(1 + (++_opens * 1234 % 30_011)));
 
-        /// <summary>As a conversion does, or, under the same open, a repair.</summary>
+        /// <summary>Replaces a file under a new open (a conversion) or under the same open (a repair).</summary>
         private void Replace()
         {
             if (PickSettled() is not { } file)
@@ -235,7 +235,7 @@ public class PackSimulation
             _deleting.Clear();
         }
 
-        /// <summary>Nothing of an earlier step waits for the sweep.</summary>
+        /// <summary>Picks a file. Returns null if there is none or its uploads await the sweep.</summary>
         private FileId? PickSettled()
         {
             if (_files.Count == 0)

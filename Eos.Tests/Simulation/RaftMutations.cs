@@ -5,9 +5,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Simulation;
 
-/// <summary>
-/// Each rule that keeps the group safe, switched off by a double: the simulator must notice, or it proves nothing.
-/// </summary>
+/// <summary>Mutation tests: each test double disables one Raft safety rule, and the simulator must detect it.</summary>
 public class RaftMutations
 {
     private static readonly Instant Never = new(long.MinValue / 4);
@@ -148,7 +146,7 @@ public class RaftMutations
             Lease.Holds(s.Lead is { } lead ? s with { Lead = lead with { LeaseForfeited = false } } : s, now);
     }
 
-    /// <summary>Counts copies of entries that an earlier leader wrote (the paper's Figure 8).</summary>
+    /// <summary>Commits entries of earlier terms by counting replicas (Figure 8 of the Raft paper).</summary>
     private sealed class CommitsEarlierTerms : Rules
     {
         public override Step Next(RaftState s, IInput input) =>
@@ -249,8 +247,7 @@ public class RaftMutations
         ];
 
     /// <summary>
-    /// Within the films of <see cref="RaftSimulation"/>, which shows that each of them passes with the rules as they
-    /// are.
+    /// Uses the seeds of <see cref="RaftSimulation"/>, which shows that they pass with the real rules.
     /// </summary>
     [Theory, MemberData(nameof(All))]
     public void The_simulator_notices_when_a_rule_is_switched_off(string mutation)

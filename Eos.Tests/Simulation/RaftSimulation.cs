@@ -4,10 +4,10 @@ namespace Eos.Tests.Simulation;
 
 public class RaftSimulation
 {
-    /// <summary>The films of every test run; `./eos chaos --sim` shows as many more as there is time for.</summary>
+    /// <summary>The number of seeds in every test run. <c>./eos chaos --sim</c> runs more, as time allows.</summary>
     public const ulong Seeds = 1000;
 
-    /// <summary>Of each plot of its own, those in which a rule that other films hardly meet is missed.</summary>
+    /// <summary>The number of seeds per special scenario, each aimed at a rarely exercised rule.</summary>
     public const ulong SeedsOfAPlot = 300;
 
     [Fact]

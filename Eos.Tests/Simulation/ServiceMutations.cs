@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// Guards of the services, each taken out of their messages: the simulation must notice, or it proves nothing.
+/// Mutation tests: each removes one safeguard from the services' messages; the simulation must detect it.
 /// </summary>
 public class ServiceMutations(ITestOutputHelper output)
 {
@@ -37,7 +37,7 @@ public class ServiceMutations(ITestOutputHelper output)
             message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
         );
 
-    /// <param name="firstSeed">One that notices it. When the simulation changes, the output names the next.</param>
+    /// <param name="firstSeed">A seed that detects the fault. If it no longer does, the output names the next.</param>
     private void Notices(string fault, ulong firstSeed, Func<object, object> tamper)
     {
         for (var seed = firstSeed; seed <= firstSeed + MaxSeeds; seed += 4)

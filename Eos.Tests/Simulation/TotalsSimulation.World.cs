@@ -10,7 +10,7 @@ using static Eos.Namespace.TotalsProtocol;
 
 namespace Eos.Tests.Simulation;
 
-/// <summary>Directories that tell their parents what they have, and a network that loses it.</summary>
+/// <summary>Simulates directories that report their totals to their parents over a lossy network.</summary>
 public sealed partial class TotalsSimulation
 {
     private sealed class World
@@ -80,7 +80,7 @@ public sealed partial class TotalsSimulation
         }
 
         /// <summary>
-        /// No change any more; who owes something and sleeps is woken now and then, as the master does it.
+        /// Lets the totals settle. Like the master, periodically wakes idle directories that have a report due.
         /// </summary>
         public void Quieten()
         {
@@ -204,8 +204,8 @@ public sealed partial class TotalsSimulation
         }
 
         /// <summary>
-        /// The three directories learn of it one after the other, with time between, and what was said before may
-        /// arrive after.
+        /// Moves a directory. The source, the target and the directory itself apply the move in turn, with delays, so
+        /// earlier reports may arrive after it.
         /// </summary>
         private void Move(DirectoryId from, ChildEntry child, DirectoryId to)
         {
@@ -333,7 +333,7 @@ public sealed partial class TotalsSimulation
         }
 
         /// <summary>
-        /// Time passes in small steps: messages arrive in any order, those of rough times some much later.
+        /// Advances time in small steps. Messages arrive in any order, and some much later if faults are on.
         /// </summary>
         private void Pass(TimeSpan time)
         {

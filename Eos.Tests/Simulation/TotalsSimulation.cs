@@ -5,8 +5,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// A tree of directories that changes at random, while what they tell each other about amounts is lost, doubled and
-/// late, and they crash and fall asleep.
+/// Simulates a randomly changing directory tree. Reports of totals are lost, duplicated and delayed, and directories
+/// crash and are passivated.
 /// </summary>
 public sealed partial class TotalsSimulation
 {
@@ -27,7 +27,7 @@ public sealed partial class TotalsSimulation
         }
     }
 
-    /// <summary>A busy tree costs a directory one event an interval for all its children, and one report.</summary>
+    /// <summary>One event covers the reports of all children of a directory.</summary>
     [Fact]
     public void A_busy_tree_costs_each_directory_an_event_and_a_report_an_interval()
     {
@@ -43,6 +43,6 @@ public sealed partial class TotalsSimulation
         Assert.InRange(world.Reports - reports, 1, 200 * intervals);
         world.Quieten();
         world.Check();
-        Assert.Equal(0, world.Timers); // who is idle and acknowledged has nothing to do
+        Assert.Equal(0, world.Timers); // An idle directory whose report is acknowledged needs no timer.
     }
 }

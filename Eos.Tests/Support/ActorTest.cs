@@ -4,8 +4,8 @@ using Akka.TestKit.Xunit2;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A test with a system of its own that waits long for what must come: on a busy machine three seconds are nothing.
-/// Snapshots are in memory, as the journal is: those in a folder would be found by the next test.
+/// Base class for tests with their own actor system. Timeouts are long, because the default of 3 s is too short on a
+/// busy machine. Snapshots are in memory, like the journal, so that the next test cannot find them.
 /// </summary>
 public abstract class ActorTest(Config config) : TestKit(config.WithFallback(LongTimeouts))
 {

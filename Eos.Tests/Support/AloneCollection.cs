@@ -1,8 +1,8 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Tests that run one after another and beside no other test: they stop nodes for longer than leases last, take the
-/// time by a clock that does not wait for a busy machine, or look at the memory of this process.
+/// Tests that must not run in parallel with any other test: they pause nodes for longer than a lease, measure
+/// wall-clock time, or measure the memory of the test process.
 /// </summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AloneCollection

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What a process printed and how it ended.</summary>
+/// <summary>The exit code and output of a process.</summary>
 internal sealed record Outcome(int Code, string Output, string Error)
 {
-    /// <summary>Fails the test unless it has ended so, and has printed that text.</summary>
+    /// <summary>Asserts that the process exited with the given code and printed the given text.</summary>
     public Outcome MustBe(Kernel.Errno code, string text)
     {
         Assert.True(Code == (int)code && (Output + Error).Contains(text, StringComparison.Ordinal), $"{this}");
@@ -14,14 +14,14 @@ internal sealed record Outcome(int Code, string Output, string Error)
     }
 }
 
-/// <summary>Starts programs: those of this solution by the name of their dll, others by their path.</summary>
+/// <summary>Starts child processes: this solution's programs by DLL name, others by path.</summary>
 internal static class Child
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
     /// <summary>
-    /// Where a program of this solution is: beside the tests, unless `./eos` names the node that users run. That one is
-    /// compiled ahead of time, and starts in a fraction of the time.
+    /// Returns the path of one of this solution's programs. It is beside the tests, unless <c>./eos</c> sets
+    /// <c>EOS_NODE</c> to the users' build, which is compiled ahead of time and starts much faster.
     /// </summary>
     public static string PathOf(string dll) =>
         Path.Combine(
@@ -29,7 +29,7 @@ internal static class Child
             dll
         );
 
-    /// <summary>Returns the text, as the reason to skip a test, if a program is missing; otherwise null.</summary>
+    /// <summary>Returns <c>text</c> as the reason to skip a test if a program is missing, or null otherwise.</summary>
     public static string? Missing(string text, params string[] programs)
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
@@ -43,7 +43,7 @@ internal static class Child
     )
     {
         var ours = program.EndsWith(".dll", StringComparison.Ordinal);
-        // whoever runs the tests in the background may have them ignore SIGINT, and their children with them
+        // Tests that run in the background may ignore SIGINT, and children would inherit that.
         var start = new ProcessStartInfo(ours ? "env" : program)
         {
             RedirectStandardInput = true,
@@ -62,7 +62,7 @@ internal static class Child
             ?? throw new InvalidOperationException($"cannot start {program}");
     }
 
-    /// <summary>Runs it to its end, with nothing, or <paramref name="input"/>, to read.</summary>
+    /// <summary>Runs a program to completion, with <paramref name="input"/>, if any, as its standard input.</summary>
     public static async Task<Outcome> RunAsync(
         string program,
         IEnumerable<string> args,
@@ -82,7 +82,7 @@ internal static class Child
         }
         catch (IOException)
         {
-            // it did not read what it was given: its exit code tells why
+            // The program did not read its input; its exit code shows why.
         }
         try
         {

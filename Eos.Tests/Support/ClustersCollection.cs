@@ -1,8 +1,7 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Tests that start clusters of actor systems run one cluster at a time: too many on two cores lose each other's
-/// heartbeats.
+/// Runs tests that start Akka clusters one at a time. Too many clusters on two cores miss heartbeats.
 /// </summary>
 [CollectionDefinition(Name)]
 public sealed class ClustersCollection

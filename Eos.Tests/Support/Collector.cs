@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Eos.Tests.Support;
 
-/// <summary>An actor that a test reads from: everything sent to it, in order, with its sender.</summary>
+/// <summary>A test probe that queues every message sent to its actor, together with the sender.</summary>
 public sealed class Collector
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -39,7 +39,7 @@ public sealed class Collector
         }
     }
 
-    /// <summary>The next messages are these, in this order.</summary>
+    /// <summary>Asserts that the given messages arrive next, in order.</summary>
     public async Task Expect(params object[] expected)
     {
         foreach (var one in expected)
@@ -48,7 +48,7 @@ public sealed class Collector
 
     public bool IsEmpty => !_channel.Reader.TryPeek(out _);
 
-    /// <summary>Nothing has come so far.</summary>
+    /// <summary>Asserts that no unread message has arrived so far.</summary>
     public void ExpectNothingYet() =>
         Assert.False(_channel.Reader.TryPeek(out var surprise), $"unexpected: {surprise.Message}");
 

@@ -4,7 +4,7 @@ using Akka.Actor;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// An actor that hands everything it hears, with the sender, to the test; watches what it is told to.
+/// An actor that passes every message and its sender to the test, and watches other actors on request.
 /// </summary>
 public sealed class Ear : ReceiveActor
 {
@@ -21,12 +21,12 @@ public sealed class Ear : ReceiveActor
     }
 }
 
-/// <summary>What an <see cref="Ear"/> has heard, in order.</summary>
+/// <summary>Reads the messages that an <see cref="Ear"/> has received, in order.</summary>
 public sealed class Hearing(ChannelReader<(object Message, IActorRef Sender)> heard)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>A new ear and what it hears.</summary>
+    /// <summary>Starts an <see cref="Ear"/> and returns it with the reader of its messages.</summary>
     public static (IActorRef Ref, Hearing Heard) In(ActorSystem system, string? name = null)
     {
         var channel = Channel.CreateUnbounded<(object, IActorRef)>();
@@ -52,7 +52,7 @@ public sealed class Hearing(ChannelReader<(object Message, IActorRef Sender)> he
         return Assert.IsAssignableFrom<T>(message);
     }
 
-    /// <summary>Skips others until one of that type comes.</summary>
+    /// <summary>Returns the next message of the given type, skipping all others.</summary>
     public async Task<T> Until<T>(string phase, TimeSpan? timeout = null)
     {
         while (true)

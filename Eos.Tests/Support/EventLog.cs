@@ -1,12 +1,12 @@
 namespace Eos.Tests.Support;
 
-/// <summary>Collects what an actor hears and lets a test wait for it.</summary>
+/// <summary>Collects the events that an actor receives, and lets a test wait for one.</summary>
 public sealed class EventLog
 {
     private readonly List<object> _events = [];
     private readonly List<(Func<object, bool> Wanted, TaskCompletionSource<object> Found)> _waiting = [];
 
-    /// <summary>Everything so far, in order.</summary>
+    /// <summary>All events so far, in order.</summary>
     public IReadOnlyList<object> Events
     {
         get
@@ -26,7 +26,7 @@ public sealed class EventLog
         }
     }
 
-    /// <summary>The first event of the type that passes, be it already there or still to come.</summary>
+    /// <summary>Returns the first matching event of the given type, and waits for one if necessary.</summary>
     public async Task<T> Has<T>(Func<T, bool> passes, string phase, TimeSpan within)
     {
         var found = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,14 +1,13 @@
 namespace Eos.Tests.Support;
 
-/// <summary>
-/// Repeats a query until its answer is the wanted one.
-/// </summary>
+/// <summary>Polls until a condition holds.</summary>
 public static class Eventually
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Asks until <paramref name="good"/>; a failed question counts as a bad answer. The message names the last answer.
+    /// Repeats a query until its result satisfies <paramref name="good"/>. A query that throws is retried. The timeout
+    /// message includes the last result.
     /// </summary>
     public static async Task<T> Is<T>(Func<Task<T>> question, Func<T, bool> good, string what)
     {
@@ -38,7 +37,7 @@ public static class Eventually
         throw new TimeoutException($"{what}: not within {Timeout.TotalSeconds:N0} s; last seen: {last}");
     }
 
-    /// <summary>Looks again and again for that long whether something that should not happen has happened.</summary>
+    /// <summary>Polls for the given time and asserts that the condition holds throughout.</summary>
     public static async Task Stays(Func<Task<bool>> condition, TimeSpan time, string otherwise)
     {
         var clock = System.Diagnostics.Stopwatch.StartNew();
@@ -53,7 +52,7 @@ public static class Eventually
     public static Task True(Func<bool> condition, string what) =>
         Is(() => Task.FromResult(condition()), ok => ok, what);
 
-    /// <summary>The pause grows with the wait, so that polling leaves the processor to what is waited for.</summary>
+    /// <summary>Pauses between polls. The pause grows with the wait, to leave the CPU to the awaited work.</summary>
     private static async Task<bool> PauseAsync(TimeSpan waited, CancellationToken cancel)
     {
         using var timer = new PeriodicTimer(

@@ -3,11 +3,11 @@ using System.Text.RegularExpressions;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Lines of the documentation that call `eos`: what stands in a code block and begins so, or has it behind a pipe.
+/// Finds the <c>eos</c> commands in the documentation's code blocks, at the start of a line or after a pipe.
 /// </summary>
 internal static partial class Examples
 {
-    /// <summary>The README and all pages of docs.</summary>
+    /// <summary>The README and all pages under <c>docs</c>.</summary>
     public static IEnumerable<string> Pages =>
         Directory
             .GetFiles(RepositoryFile.Path("docs"), "*.md", SearchOption.AllDirectories)
@@ -15,17 +15,17 @@ internal static partial class Examples
             .Select(file => $"docs/{Path.GetRelativePath(RepositoryFile.Path("docs"), file)}")
             .Prepend("README.md");
 
-    /// <summary>The examples of all pages, each with its file.</summary>
+    /// <summary>The example commands of all pages, each with its file.</summary>
     public static IEnumerable<(string File, string Line)> All =>
         Pages.SelectMany(file => Of(file).Select(line => (file, line)));
 
-    /// <summary>Commands that stand within the text of a page, as `eos fs rm ID`.</summary>
+    /// <summary>The commands in inline code, such as <c>eos fs rm ID</c>.</summary>
     public static IEnumerable<(string File, string Line)> InText =>
         from file in Pages
         from Match code in InlineCall().Matches(File.ReadAllText(RepositoryFile.Path(file)))
         select (file, code.Groups[1].Value.Replace("\\|", "|"));
 
-    /// <param name="heading">Only below this heading; empty: everywhere.</param>
+    /// <param name="heading">The heading of the section to search, or empty for the whole page.</param>
     public static IEnumerable<string> Of(string file, string heading = "")
     {
         var isFenced = false;
@@ -41,7 +41,7 @@ internal static partial class Examples
         }
     }
 
-    /// <summary>The words behind `eos`, without the comment and what follows a pipe or a redirection.</summary>
+    /// <summary>Returns the arguments after <c>eos</c>, up to any comment, pipe or redirection.</summary>
     public static IReadOnlyList<string> ArgumentsOf(string line)
     {
         var rest = Call().Match(line).Groups["words"].Value;

@@ -4,12 +4,12 @@ using System.Net.Sockets;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Ports for processes that must know each other's before they start.</summary>
+/// <summary>Finds free ports for processes that need each other's ports before they start.</summary>
 public static class FreePort
 {
     /// <summary>
-    /// Below the ports that systems give to connections that go out, and those among which nodes choose (RemotingPort):
-    /// one of those could take a port before its process has it.
+    /// The range lies below the ephemeral ports and those that nodes choose from (RemotingPort), so that neither takes
+    /// a port before its process binds it.
     /// </summary>
     private const int First = 10_000,
         End = 20_000;
@@ -17,7 +17,7 @@ public static class FreePort
     private static readonly ConcurrentDictionary<int, bool> Given = new();
 
     /// <summary>
-    /// That many different ports that nobody listened on just now; none is given twice, for tests run side by side.
+    /// Returns distinct ports that were free just now. No port is returned twice, as tests run in parallel.
     /// </summary>
     public static int[] Take(int count)
     {

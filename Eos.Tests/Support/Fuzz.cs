@@ -1,10 +1,10 @@
 namespace Eos.Tests.Support;
 
-/// <summary>Damages input for parsers, the same for each seed.</summary>
+/// <summary>Corrupts input for parser tests, deterministically for each seed.</summary>
 internal static class Fuzz
 {
-    /// <summary>One to three places are changed, cut out, doubled, or become the end.</summary>
-    /// <param name="pick">Gives what is put in.</param>
+    /// <summary>Applies one to three random edits: a replacement, a deletion, a duplication or a truncation.</summary>
+    /// <param name="pick">Produces a replacement item.</param>
     public static T[] Damage<T>(IEnumerable<T> whole, Random chance, Func<T> pick)
     {
         var items = whole.ToList();

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Eos.Tests.Support;
 
-/// <summary>An actor that keeps the texts that it gets, for a test to look at.</summary>
+/// <summary>A test probe that stores the strings sent to its actor.</summary>
 public sealed class Inbox
 {
     private readonly ConcurrentQueue<(string Text, IActorRef Sender)> seen = new();
@@ -17,7 +17,7 @@ public sealed class Inbox
 
     public IActorRef Ref { get; }
 
-    /// <summary>Who sent the text that was read last.</summary>
+    /// <summary>The sender of the last string that was read.</summary>
     public IActorRef LastSender { get; private set; } = ActorRefs.Nobody;
 
     public IReadOnlyList<string> Seen => [.. seen.Select(s => s.Text)];
@@ -26,13 +26,13 @@ public sealed class Inbox
 
     public int Count(string text) => Seen.Count(t => t == text);
 
-    /// <summary>Reads on until the text comes.</summary>
+    /// <summary>Reads strings until the given one arrives.</summary>
     public async Task Until(string text)
     {
         while (await Next() != text) { }
     }
 
-    /// <summary>Reads the next text.</summary>
+    /// <summary>Waits for the next string and returns it.</summary>
     public async Task<string> Next()
     {
         await Eventually.True(() => seen.Count > read, "a message");

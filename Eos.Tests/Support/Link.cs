@@ -1,8 +1,8 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// One direction between two nodes: how long bytes are under way, and whether they are let through. They are never lost
-/// or reordered, as with TCP: what a cut holds back comes after it.
+/// One direction of a simulated link between two nodes, which can be delayed or cut. As with TCP, bytes are never lost
+/// or reordered: data held back by a cut arrives when it heals.
 /// </summary>
 internal sealed class Link
 {
@@ -16,7 +16,7 @@ internal sealed class Link
 
     public bool IsCut => !_open.Task.IsCompleted;
 
-    /// <summary>Each piece is under way for the delay and up to that much longer.</summary>
+    /// <summary>Delays each piece of data by <c>delay</c> plus a random time of up to <c>jitter</c>.</summary>
     public void Slow(TimeSpan delay, TimeSpan jitter)
     {
         lock (_gate)
@@ -36,14 +36,14 @@ internal sealed class Link
             _open.TrySetResult();
     }
 
-    /// <summary>When what comes now arrives, if nothing holds it up.</summary>
+    /// <summary>Returns the delay for the next piece of data, not counting cuts.</summary>
     public TimeSpan NextDelay()
     {
         lock (_gate)
             return _delay + _jitter * _random.NextDouble();
     }
 
-    /// <summary>Returns while the link is open.</summary>
+    /// <summary>Waits until the link is not cut.</summary>
     public async Task OpenAsync(CancellationToken end)
     {
         while (IsCut)

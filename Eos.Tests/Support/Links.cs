@@ -8,9 +8,9 @@ using System.Threading.Channels;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// The network between nodes on one machine: each has a place on a loopback address of its own, which is what the
-/// others know, and binds another port behind it. Who opens a connection says its own address first, so each direction
-/// between any two nodes is a <see cref="Link"/> that can be slow or cut.
+/// A proxy network between nodes on one machine. Each node advertises its own loopback address and binds another port
+/// behind the proxy. A connecting node sends its address first, so each direction between two nodes is a
+/// <see cref="Link"/> that can be delayed or cut.
 /// </summary>
 internal sealed class Links : IDisposable
 {
@@ -25,13 +25,13 @@ internal sealed class Links : IDisposable
     private readonly ConcurrentDictionary<Socket, bool> _open = new();
     private readonly CancellationTokenSource _end = new();
 
-    /// <summary>How many nodes have a place.</summary>
+    /// <summary>The number of nodes that have joined.</summary>
     public int Count => _places.Count;
 
-    /// <summary>Gives the next node its place, before the port that it will bind.</summary>
+    /// <summary>Adds a node, with a proxy in front of the port that it will bind, and returns its index.</summary>
     public int Join(int behind)
     {
-        // all hosts have the same length, so that none is the beginning of another
+        // All host addresses have the same length, so that none is a prefix of another.
         var place = new Place(
             $"127.0.0.{11 + _places.Count}",
             new TcpListener(IPAddress.Parse($"127.0.0.{11 + _places.Count}"), 0),
@@ -44,10 +44,10 @@ internal sealed class Links : IDisposable
         return node;
     }
 
-    /// <summary>The address by which others know that node, "host:port".</summary>
+    /// <summary>Returns a node's advertised address as <c>host:port</c>.</summary>
     public string AddressOf(int node) => $"{_places[node].Host}:{_places[node].Port}";
 
-    /// <summary>What that node's remoting must be told.</summary>
+    /// <summary>Returns the remoting settings that a node needs.</summary>
     public IReadOnlyList<(string Key, string Value)> SettingsOf(int node) =>
         [
             ("akka.remote.dot-netty.tcp.hostname", "127.0.0.1"),
@@ -64,7 +64,7 @@ internal sealed class Links : IDisposable
         where a != b
         select this[a, b];
 
-    /// <summary>Cuts these nodes off from all others; <paramref name="oneWay"/>: they still hear them.</summary>
+    /// <summary>Cuts the given nodes off from all others; only outbound if <paramref name="oneWay"/>.</summary>
     public void Split(IReadOnlyCollection<int> side, bool oneWay = false)
     {
         foreach (var a in side)
@@ -101,7 +101,7 @@ internal sealed class Links : IDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // the network is gone
+            // The network was disposed.
         }
     }
 
@@ -126,7 +126,7 @@ internal sealed class Links : IDisposable
         catch (Exception e)
             when (e is SocketException or OperationCanceledException or ObjectDisposedException or EndOfStreamException)
         {
-            // one side is gone, or nobody listens behind: so is the other
+            // One side closed, or the node is not listening. The other side is closed too.
         }
         finally
         {
@@ -136,13 +136,13 @@ internal sealed class Links : IDisposable
         }
     }
 
-    /// <summary>The node that names itself in it; -1: none of ours.</summary>
+    /// <summary>Returns the node named in a TLS hello, or -1 if the hello names no node of this network.</summary>
     private int OpenerOf(byte[] hello) =>
         _places.FindIndex(place => hello.AsSpan().IndexOf(Encoding.ASCII.GetBytes($"p{place.Port}.{place.Host}")) >= 0);
 
     /// <summary>
-    /// The first record of TLS, in which the opener names itself: a type, a version and two bytes of length, and the
-    /// rest.
+    /// Reads the first TLS record, which names the connecting node. Its header has a type, a version and a two-byte
+    /// length.
     /// </summary>
     private async Task<byte[]> HelloAsync(Socket from)
     {
@@ -182,7 +182,7 @@ internal sealed class Links : IDisposable
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
             {
-                // reset: what was under way arrives all the same
+                // The connection was reset. Data in flight is still delivered.
             }
             finally
             {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A log that a test reads.</summary>
+/// <summary>A logger that collects its lines for a test to read.</summary>
 internal sealed class LogLines : ILogger
 {
     private readonly ConcurrentQueue<string> _lines = new();

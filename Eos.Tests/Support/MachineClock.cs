@@ -1,9 +1,8 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Time as a busy machine has it to give: each tick counts ten milliseconds, however late it came. On a machine with
-/// room it goes as any clock does; where processes wait for a processor it is slower, as they are. For promises in
-/// seconds that the code makes and the machine must not break.
+/// A clock that slows down with an overloaded machine: each timer tick counts as 10 ms, however late it fires. On an
+/// idle machine it keeps real time. Used to test time limits without failing under CPU load.
 /// </summary>
 public sealed class MachineClock : IDisposable
 {

@@ -3,12 +3,12 @@ using Akka.Configuration;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Actor systems with remoting on free loopback ports; all end with the test.</summary>
+/// <summary>Starts actor systems with remoting on free loopback ports, and terminates them on disposal.</summary>
 public sealed class Peers : IAsyncDisposable
 {
     private readonly List<ActorSystem> _systems = [];
 
-    /// <summary>A cluster of one.</summary>
+    /// <summary>Starts a single-node cluster.</summary>
     public ActorSystem StartNode(string name, string more = "")
     {
         var node = Start(name, more, provider: "cluster");
@@ -43,13 +43,13 @@ public sealed class Peers : IAsyncDisposable
 
     public static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
-    /// <summary>The reference that one system has of another's actor.</summary>
+    /// <summary>Resolves a remote reference in the system <c>from</c> to an actor in the system <c>at</c>.</summary>
     public static IActorRef Seen(ActorSystem from, ActorSystem at, IActorRef actor) =>
         ((ExtendedActorSystem)from).Provider.ResolveActorRef(
             actor.Path.ToSerializationFormatWithAddress(AddressOf(at))
         );
 
-    /// <summary>An ear for events of that type on the system's event stream.</summary>
+    /// <summary>Subscribes a probe to events of type T on the system's event stream.</summary>
     public static Hearing Events<T>(ActorSystem system)
     {
         var (ear, heard) = Hearing.In(system);

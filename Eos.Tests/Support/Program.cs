@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>What this assembly does when it is started as a program: it plays a part in a process test.</summary>
+/// <summary>The test assembly's entry point, which runs helper processes for process tests.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] arguments)

@@ -2,12 +2,10 @@ using Google.Protobuf;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Messages of protobuf by the numbers of their fields, as programs of EOS send them.</summary>
+/// <summary>Builds protobuf messages from field numbers, as EOS programs send them.</summary>
 internal static class ProtobufMessage
 {
-    /// <param name="fields">
-    /// A number, a text, a bool; bytes are a message, a list is packed. What is `long` has 64 bits always, `float` 32.
-    /// </param>
+    /// <param name="fields">Bytes are a message, lists are packed, long is fixed64, float is fixed32.</param>
     public static byte[] Write(params (int Number, object Value)[] fields)
     {
         using var bytes = new MemoryStream();
@@ -17,7 +15,7 @@ internal static class ProtobufMessage
         return bytes.ToArray();
     }
 
-    /// <summary>The key by which a client sends it.</summary>
+    /// <summary>Returns the query parameter in which a client sends the message.</summary>
     public static string Query(params (int Number, object Value)[] fields) =>
         $"mgm.cmd.proto={Convert.ToBase64String(Write(fields))}";
 

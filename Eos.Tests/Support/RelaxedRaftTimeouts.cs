@@ -1,18 +1,18 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Groups of several members keep their leader however busy the machine is: a follower waits three seconds for a
-/// heartbeat, and not one. A leader that is gone is replaced all the same.
+/// An election timeout of three seconds instead of one, so that groups keep their leader on a busy machine. A failed
+/// leader is still replaced.
 /// </summary>
 internal static class RelaxedRaftTimeouts
 {
-    /// <summary>The same as settings of nodes, key=value.</summary>
+    /// <summary>The timeouts as key=value node settings.</summary>
     public static readonly IReadOnlyList<string> Settings =
     [
         "eos.raft.presets.default.election-timeout-min=3s",
         "eos.raft.presets.default.election-timeout-max=4s",
     ];
 
-    /// <summary>HOCON for every member of a group of so many founders; one alone has nobody to wait for.</summary>
+    /// <summary>Returns the HOCON for a group of the given size. A single member needs none.</summary>
     public static string Of(int founders) => founders == 1 ? "" : string.Join('\n', Settings);
 }

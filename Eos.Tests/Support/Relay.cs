@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A TCP relay on loopback that a test can cut, stall, or slip bytes into.</summary>
+/// <summary>A TCP relay on loopback that a test can cut, stall or inject bytes into.</summary>
 public sealed class Relay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -24,35 +24,35 @@ public sealed class Relay : IDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-    /// <summary>How many connections were made through it.</summary>
+    /// <summary>The total number of relayed connections.</summary>
     public int Connections { get; private set; }
 
-    /// <summary>How many ends are open.</summary>
+    /// <summary>The number of open sockets, two per connection.</summary>
     public int Open => _open.Count;
 
     public void To(int port) => _target = port;
 
-    /// <summary>Closes every connection; new ones may be made.</summary>
+    /// <summary>Closes all connections. New ones are still accepted.</summary>
     public void Cut()
     {
         foreach (var client in _open.Keys)
             Drop(client);
     }
 
-    /// <summary>Nothing passes until <see cref="Resume"/>.</summary>
+    /// <summary>Blocks all traffic until <see cref="Resume"/> is called.</summary>
     public void Stall() => _flowing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void Resume() => _flowing.TrySetResult();
 
-    /// <summary>Lets so many further pieces through and holds the next, until <see cref="Resume"/>.</summary>
+    /// <summary>Forwards the given number of chunks, then stalls until <see cref="Resume"/> is called.</summary>
     public void StallAfter(int pieces) => Volatile.Write(ref _stallAt, Interlocked.Read(ref _passed) + pieces);
 
-    /// <summary>Waits until a piece has come that does not pass.</summary>
+    /// <summary>Waits until the stalled relay is holding back a chunk.</summary>
     public Task Holds() => Eventually.True(() => Volatile.Read(ref _held) > 0, "the relay holds a piece");
 
     /// <summary>
-    /// Waits until so many further pieces have gone through, in either direction: heartbeats and their answers, when
-    /// nobody speaks.
+    /// Waits until the given number of further chunks has passed in either direction. On an idle connection, these are
+    /// heartbeats.
     /// </summary>
     public Task Passes(int pieces)
     {
@@ -60,7 +60,7 @@ public sealed class Relay : IDisposable
         return Eventually.True(() => Interlocked.Read(ref _passed) >= goal, $"{pieces} pieces pass the relay");
     }
 
-    /// <summary>Sends bytes to the target in the name of the connection's opener.</summary>
+    /// <summary>Sends bytes to the target on the latest connection, as if from its client.</summary>
     public void Inject(byte[] bytes) => _lastUp!.GetStream().Write(bytes);
 
     private static TaskCompletionSource Done()
@@ -92,11 +92,11 @@ public sealed class Relay : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The test is over.
+            // The relay was disposed.
         }
     }
 
-    /// <summary>Whether somebody listens behind: a system that is just being started again does not.</summary>
+    /// <summary>Connects to the target. Returns false if it is not listening, such as during a restart.</summary>
     private async Task<bool> Reaches(TcpClient up)
     {
         try
@@ -135,7 +135,7 @@ public sealed class Relay : IDisposable
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // One side is gone: so is the other.
+            // One side closed. Both are dropped below.
         }
         Drop(from);
         Drop(to);

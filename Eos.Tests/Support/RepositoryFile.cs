@@ -1,8 +1,7 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Files of the repository that tests compare with. `EOS_ACCEPT=1` writes them again, for a person to read the
-/// difference.
+/// Finds repository files that tests compare output with. <c>EOS_ACCEPT=1</c> rewrites them for review.
 /// </summary>
 public static class RepositoryFile
 {
@@ -10,7 +9,7 @@ public static class RepositoryFile
 
     public static string Path(string relative) => System.IO.Path.Combine(Root, relative);
 
-    /// <summary>The file says the same as <paramref name="actual"/>.</summary>
+    /// <summary>Asserts that the file's content equals <paramref name="actual"/>.</summary>
     public static void MustEqual(string relative, string actual)
     {
         if (Environment.GetEnvironmentVariable("EOS_ACCEPT") == "1")

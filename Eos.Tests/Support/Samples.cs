@@ -7,7 +7,7 @@ using Eos.Raft;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Random values of our records, filled through their constructors: every field gets something.</summary>
+/// <summary>Creates random instances of records through their constructors, with a value for every field.</summary>
 public static class Samples
 {
     public static object Of(Type type, Random random)
@@ -88,7 +88,7 @@ public static class Samples
         return constructor.Invoke([.. constructor.GetParameters().Select(p => Of(p.ParameterType, random))]);
     }
 
-    /// <summary>Equal through and through: records, arrays and dictionaries by their contents.</summary>
+    /// <summary>Checks deep equality, comparing records, arrays and dictionaries by content.</summary>
     public static bool Same(object? a, object? b)
     {
         if (ReferenceEquals(a, b))

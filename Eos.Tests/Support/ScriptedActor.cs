@@ -3,16 +3,15 @@ using Akka.Persistence;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A persistent actor that does what each command says, and tells a collector what happens to it.</summary>
+/// <summary>A persistent actor that runs the delegates it receives, and reports its lifecycle to a probe.</summary>
 public sealed class ScriptedActor : UntypedPersistentActor, IWithTimers
 {
-    /// <summary>What to run in the actor's turn.</summary>
+    /// <summary>A delegate to run inside the actor.</summary>
     public sealed record Do(Action<ScriptedActor> Action) : INoSerializationVerificationNeeded;
 
-    /// <summary>What to run and await in the actor's turn.</summary>
+    /// <summary>An asynchronous delegate to run and await inside the actor.</summary>
     public sealed record DoAsync(Func<ScriptedActor, Task> Action) : INoSerializationVerificationNeeded;
 
-    /// <summary>How the actor is made.</summary>
     public sealed record Settings(string Id, IActorRef Report)
     {
         public Recovery Recovery { get; init; } = Recovery.Default;

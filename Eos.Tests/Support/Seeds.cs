@@ -5,14 +5,14 @@ using FsCheck;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// The seeds of random tests. They are fixed, so that a run can be repeated. `EOS_SEED` replaces them, to replay a
+/// The seeds of randomized tests, fixed so that runs are repeatable. <c>EOS_SEED</c> overrides them, to replay a
 /// failure or to search for one.
 /// </summary>
 internal static class Seeds
 {
     private const int Default = 1;
 
-    /// <summary>Seeds that have found a fault, by the file name of the test.</summary>
+    /// <summary>Seeds that have found a bug, keyed by the test's file name.</summary>
     private static readonly ILookup<string, int> Regressions = File.ReadLines(
             RepositoryFile.Path("Eos.Tests/seeds.txt")
         )
@@ -24,11 +24,11 @@ internal static class Seeds
         ? int.Parse(text, CultureInfo.InvariantCulture)
         : null;
 
-    /// <summary>Checks a property with that many consecutive seeds.</summary>
+    /// <summary>Checks a property with <c>count</c> consecutive seeds.</summary>
     public static void ForAll(int count, Action<Random> property, [CallerFilePath] string test = "") =>
         ForAll(count, Default, property, test);
 
-    /// <summary>Checks a property with that many consecutive seeds, which by default begin at the given one.</summary>
+    /// <summary>Checks a property with consecutive seeds, which by default start at <c>first</c>.</summary>
     public static void ForAll(int count, int first, Action<Random> property, [CallerFilePath] string test = "")
     {
         foreach (var seed in Range(count, first, test))
@@ -44,7 +44,7 @@ internal static class Seeds
         }
     }
 
-    /// <summary>Checks a property of FsCheck, which derives all its cases from one seed.</summary>
+    /// <summary>Checks an FsCheck property, which derives all its cases from one seed.</summary>
     public static void Check(Property property, Config? config = null, [CallerFilePath] string test = "")
     {
         foreach (var seed in Range(1, Default, test))
@@ -64,7 +64,7 @@ internal static class Seeds
     /// <summary>Runs a long test with one seed.</summary>
     public static Task RunAsync(Func<int, Task> run, [CallerFilePath] string test = "") => ForAllAsync(1, run, test);
 
-    /// <summary>Runs an asynchronous test with that many consecutive seeds.</summary>
+    /// <summary>Runs an asynchronous test with <c>count</c> consecutive seeds.</summary>
     public static async Task ForAllAsync(int count, Func<int, Task> run, [CallerFilePath] string test = "")
     {
         foreach (var seed in Range(count, Default, test))

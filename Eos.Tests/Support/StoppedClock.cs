@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Time that goes on only when a test says so.</summary>
+/// <summary>A clock that advances only when a test calls <see cref="Advance"/>.</summary>
 internal sealed class StoppedClock : IClock
 {
     private long _now = 1_000_000_000;

@@ -9,8 +9,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Random logs of few names, so that holders clash, fences go stale and operations repeat. Every text and value has the
-/// word `system` in it.
+/// Generates random logs with few names, so that holders conflict, fences go stale and operations repeat. Names and
+/// values of system entries contain the word <c>system</c>.
 /// </summary>
 internal sealed class SystemLog(Random random)
 {
@@ -29,7 +29,7 @@ internal sealed class SystemLog(Random random)
         }
     }
 
-    /// <summary>Any entry; half of them happen once, and some of those are sent again.</summary>
+    /// <summary>Returns a random entry. Half are wrapped in <c>Once</c>, and some of those are retries.</summary>
     public IEntry Next()
     {
         if (random.Next(2) == 0)
@@ -109,7 +109,7 @@ internal sealed class SystemLog(Random random)
 
     private TimeSpan Duration() => TimeSpan.FromMilliseconds(random.Next(4_000));
 
-    /// <summary>Often that of a recent entry.</summary>
+    /// <summary>Returns a recent log index, which is often a valid token.</summary>
     private ulong Token() => Index - Math.Min(Index, (ulong)random.Next(12));
 
     private Fence Fence() => new(Lease(), Token());

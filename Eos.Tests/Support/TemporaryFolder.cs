@@ -1,13 +1,13 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A folder of its own for one test; gone with all below it at the end.</summary>
+/// <summary>A temporary folder for one test, deleted recursively on disposal.</summary>
 public sealed class TemporaryFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("eos-test-").FullName;
 
     public string Of(string name) => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Relative paths of all files below, in order.</summary>
+    /// <summary>Returns the sorted relative paths of all files in the tree.</summary>
     public string[] Files() =>
         [
             .. Directory
@@ -16,7 +16,7 @@ public sealed class TemporaryFolder : IDisposable
                 .Order(StringComparer.Ordinal),
         ];
 
-    /// <summary>Several may have shared it.</summary>
+    /// <summary>Deletes the folder. Safe to call more than once, because it may be shared.</summary>
     public void Dispose()
     {
         if (Directory.Exists(Path))

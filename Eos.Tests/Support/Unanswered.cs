@@ -3,7 +3,7 @@ using Eos.Namespace;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Operations whose answer has not arrived: no command may say that it has.</summary>
+/// <summary>Tracks unanswered operations, to assert that no command marks one as answered.</summary>
 public sealed class Unanswered
 {
     private readonly HashSet<OpId> _open = [];

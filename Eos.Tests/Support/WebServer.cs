@@ -7,15 +7,15 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A request that a <see cref="WebServer"/> has got.</summary>
+/// <summary>A request received by a <see cref="WebServer"/>.</summary>
 internal sealed record WebRequest(string Method, string Path, IReadOnlyDictionary<string, string> Headers);
 
-/// <summary>A plain web server on loopback: it keeps what is PUT, and a test may answer some paths itself.</summary>
+/// <summary>A web server on loopback that stores PUT bodies and lets a test handle selected paths.</summary>
 internal sealed class WebServer : IAsyncDisposable
 {
     private readonly WebApplication _server;
 
-    /// <param name="certificate">Null: no TLS.</param>
+    /// <param name="certificate">The server certificate, or null for plain HTTP.</param>
     private WebServer(X509Certificate2? certificate)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What the body of a request may cost a node.</summary>
+/// <summary>Tests the limits on the resources that a request body may use.</summary>
 public sealed class BodyLimitTests
 {
     private const int MaxNodes = 100_000;

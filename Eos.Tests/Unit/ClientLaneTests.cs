@@ -5,7 +5,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What a client says of answers that it has had.</summary>
+/// <summary>Tests how a client acknowledges the responses that it has received.</summary>
 public class ClientLaneTests
 {
     private readonly DeafLink _link = new();
@@ -41,7 +41,7 @@ public class ClientLaneTests
         );
     }
 
-    /// <summary>Answers, or does not.</summary>
+    /// <summary>A gateway link that can be set to never respond.</summary>
     private sealed class DeafLink : IGatewayLink
     {
         public bool Answers { get; set; } = true;

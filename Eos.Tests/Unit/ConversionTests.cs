@@ -9,7 +9,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Stripes that were not stored, and files that get another layout, as their directory sees them.</summary>
+/// <summary>Tests how a directory handles missing stripes and layout conversions.</summary>
 public class ConversionTests
 {
     private readonly DirectoryModel _directory = DirectoryModel.Begun();

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Who may enter the folders of a node, and which versions may use them.</summary>
+/// <summary>Tests the permissions and the format version check of a node's folders.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class DataFolderTests : IDisposable
 {

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Where clients are sent while the node of filesystem 1 is drained for a restart.</summary>
+/// <summary>Tests client redirection while the node of filesystem 1 is drained for a restart.</summary>
 public sealed class DrainedNodeTests
 {
     private const string Path = "/eos/dev/f";

@@ -8,7 +8,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>A node stops while a request of its ports waits for the gateway.</summary>
+/// <summary>Tests stopping a node while a client request is waiting for the gateway.</summary>
 public sealed class DrainedStopTests : IAsyncLifetime
 {
     private readonly ActorSystem _system = ActorSystem.Create(

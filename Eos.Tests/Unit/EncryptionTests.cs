@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Who asks for encryption is refused, and nothing is stored in clear for him.</summary>
+/// <summary>Tests that requests for encryption are rejected, so that their data is never stored in plaintext.</summary>
 public sealed class EncryptionTests
 {
     private readonly NamespaceInMemory _eos = new();

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>A setting works, or says so when it is set.</summary>
+/// <summary>Tests that a setting that has no effect produces a warning when it is set.</summary>
 public sealed class IneffectiveSettingsTests
 {
     private readonly NamespaceInMemory _eos = new();

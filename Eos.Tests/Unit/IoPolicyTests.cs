@@ -3,7 +3,7 @@ using Eos.Scheduling;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>How fast the bytes of a transfer may go, and who says so.</summary>
+/// <summary>Tests the rate limits of transfers and the precedence of the policies that set them.</summary>
 public sealed class IoPolicyTests
 {
     private readonly Dictionary<string, string> _space = [],
@@ -86,7 +86,7 @@ public sealed class IoPolicyTests
         Assert.Equal(TimeSpan.FromSeconds(0.5), wait);
         (bucket, wait) = bucket.Take(1000, TimeSpan.FromSeconds(0.5));
         Assert.Equal(TimeSpan.FromSeconds(1), wait);
-        (_, wait) = bucket.Take(1000, TimeSpan.FromSeconds(1000)); // what was not used is not saved for later
+        (_, wait) = bucket.Take(1000, TimeSpan.FromSeconds(1000)); // Idle time earns no more than one burst.
         Assert.Equal(TimeSpan.Zero, wait);
         (_, wait) = bucket.Take(2000, TimeSpan.FromSeconds(1000));
         Assert.Equal(TimeSpan.FromSeconds(1), wait);

@@ -9,11 +9,13 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Who may connect to a node.</summary>
+/// <summary>Tests which addresses a node listens on.</summary>
 public sealed class ListeningTests : IDisposable
 {
-    /// <summary>deploy/node1.conf as it was first offered: whoever has it keeps what it opens.</summary>
-    /// <summary>Stands for all interfaces, of both families where the machine has IPv6.</summary>
+    /// <summary>
+    /// Stands for all interfaces, of both address families if the machine has IPv6. The next constant is the first
+    /// released deploy/node1.conf, which must keep opening the same addresses.
+    /// </summary>
     private const string All = "*";
 
     private const string FirstOffered = """

@@ -8,8 +8,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Unit;
 
 /// <summary>
-/// Requests about trees whose gateway is lost in the middle: the client asks again, and another one answers from the
-/// beginning or from where it was.
+/// Tests tree requests whose gateway fails midway: the client retries, and another gateway restarts or resumes.
 /// </summary>
 public sealed class LostGatewayTests : ActorTest
 {
@@ -103,7 +102,7 @@ public sealed class LostGatewayTests : ActorTest
             return ValueTask.CompletedTask;
         };
 
-    /// <summary>Gateways of which some are lost: they have told what they had told by then, and nothing more.</summary>
+    /// <summary>Simulates gateways, some of which fail during a request and send no further replies.</summary>
     private sealed class Gateways(NamespaceInMemory eos)
     {
         private readonly Queue<int> _lost = new();
@@ -112,7 +111,7 @@ public sealed class LostGatewayTests : ActorTest
 
         public int Abandoned => Volatile.Read(ref _abandoned);
 
-        /// <summary>Gateways that are still to be lost.</summary>
+        /// <summary>The number of gateway failures that are still scheduled.</summary>
         public int Left
         {
             get
@@ -122,7 +121,7 @@ public sealed class LostGatewayTests : ActorTest
             }
         }
 
-        /// <summary>The next gateways are lost after so many messages to directories each.</summary>
+        /// <summary>Makes each of the next gateways fail after the given number of messages to directories.</summary>
         public void Lose(params int[] messages)
         {
             lock (_lost)

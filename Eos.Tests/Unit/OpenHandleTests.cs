@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Files that stay open, with the gateway's operations and the directories' rules.</summary>
+/// <summary>Tests write handles together with the gateway's operations and the directory rules.</summary>
 public sealed class OpenHandleTests : IDisposable
 {
     private const string Folder = "/eos/dev/d";
@@ -196,7 +196,8 @@ public sealed class OpenHandleTests : IDisposable
     {
         await (await CreateAsync("old")).CloseAsync(default);
         await OpenAndWriteAsync("dead");
-        _handles = new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout); // of a server that knows it not
+        // Simulates a server that does not have the first handle.
+        _handles = new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout);
         await PauseAsync(TimeSpan.FromMinutes(1));
         Assert.Null(await (await OpenAndWriteAsync("again")).CloseAsync(default));
 
@@ -269,7 +270,8 @@ public sealed class OpenHandleTests : IDisposable
         Assert.Equal(Errno.KeyExpired, (await _handles.OpenAsync(_capability, false, default)).Refusal?.Why);
 
         var ask = new HandleProtocol.Reopen(Eos.Head(), _capability, Info.Id, Eos.Now, null);
-        var keys = CapabilityKeyText.Next(new CapabilityKeys(NamespaceInMemory.Key, null)); // its key is the old one
+        // The signing key is now the previous key.
+        var keys = CapabilityKeyText.Next(new CapabilityKeys(NamespaceInMemory.Key, null));
         Assert.Equal(User, HandleHolder.Identify(ask, keys).Who.Uid);
         var byEndpoint = ask with { Head = ask.Head with { Claim = ask.Head.Claim with { Door = "unix" } } };
         Assert.NotNull(HandleHolder.Identify(byEndpoint, keys).Refusal);

@@ -80,9 +80,9 @@ public class OperationTests
             _eos.Refusal(h => new ChangeAttributes(h, "/eos/dev/d", two.Add("forced", "x"), "", false))
         );
         Assert.Equal(Errno.NoData, _eos.Refusal(h => new ChangeAttributes(h, "/eos/dev/d", two, "user.none", false)));
-        // one node only
+        // Two replicas do not fit on the only node.
         Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/d/f", 1, true, null)));
-        _eos.IsLearning = true; // a gateway that has just started: perhaps it has not heard of the second node
+        _eos.IsLearning = true; // A newly started gateway may not have a report from the second node yet.
         Assert.IsType<Unknown>(_eos.Do(h => new OpenWrite(h, "/eos/dev/d/f", 1, true, null)));
 
         _eos.AddFilesystem(2);
@@ -136,7 +136,7 @@ public class OperationTests
         );
     }
 
-    /// <summary>Its node has died, and the view does not know it yet.</summary>
+    /// <summary>Covers a node that has crashed but is still online in the view.</summary>
     [Fact]
     public void A_server_that_refuses_connections_is_passed_over_and_waited_for_where_nobody_can_replace_it()
     {
@@ -178,7 +178,7 @@ public class OperationTests
     }
 
     /// <summary>
-    /// It may be that their reports have not come yet; who has named all that are there is told at once.
+    /// Filesystem reports may still be pending. A client that excludes every location fails immediately.
     /// </summary>
     [Fact]
     public void A_file_on_filesystems_that_a_gateway_has_not_heard_of_yet_is_asked_for_again()
@@ -291,13 +291,13 @@ public class OperationTests
             _eos.DoUntil(removal, cut);
             var early = _eos.Do(h => new OpenWrite(h, path + "/f", 1, true, null));
             _eos.Now += TimeSpan.FromSeconds(7);
-            _eos.Do(h => new OpenWrite(h, path + "/f", 1, true, null)); // this one makes the directory ask its parent
+            _eos.Do(h => new OpenWrite(h, path + "/f", 1, true, null)); // Makes the directory query its parent.
             var late = _eos.Do(h => new OpenWrite(h, path + "/f", 1, true, null));
             Assert.True(late is Redirect || late is Refused { Why: Errno.NoEntry }, $"cut {cut}: {early} then {late}");
             if (late is not Redirect)
                 continue;
             _eos.Put(path + "/f");
-            // the old removal may come again, but the directory has a file now
+            // A late retry of the removal must fail, because the directory now contains a file.
             Assert.IsNotType<Done>(_eos.Do(removal));
             Assert.Equal(["f"], _eos.Ls(path));
         }
@@ -307,7 +307,7 @@ public class OperationTests
     public void A_birth_cut_short_is_completed_by_whoever_comes_next()
     {
         var request = new MakeDirectory(_eos.Head(), "/eos/dev/d", false, null);
-        _eos.DoUntil(request, 1); // the parent has the name, the child was not begun
+        _eos.DoUntil(request, 1); // The parent has the entry, but the child is not initialized.
         _eos.Put("/eos/dev/d/f");
         Assert.Equal(["f"], _eos.Ls("/eos/dev/d"));
         Assert.IsType<Done>(_eos.Do(request));
@@ -329,14 +329,14 @@ public class OperationTests
         Assert.Equal(Enumerable.Range(0, 600).Select(i => $"d{i:d4}"), names);
     }
 
-    /// <summary>Over slow links each round is a round trip: those on the way there, and one for each page.</summary>
+    /// <summary>Each round is a network round trip: one for each directory on the path and one for each page.</summary>
     [Fact]
     public void A_listing_of_a_thousand_entries_takes_few_rounds()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/many", false, null));
         for (var i = 0; i < 1000; i++)
             _eos.Must(h => new MakeDirectory(h, $"/eos/dev/many/d{i:d4}", false, null));
-        _eos.Now += TimeSpan.FromHours(3); // what was remembered of the way is too old
+        _eos.Now += TimeSpan.FromHours(3); // Expires the cached path lookups.
         var before = _eos.Rounds;
         var names = new List<string>();
         while (_eos.Do(h => new List(h, "/eos/dev/many", names.LastOrDefault() ?? "", false)) is Listing page)
@@ -349,7 +349,7 @@ public class OperationTests
         Assert.InRange(_eos.Rounds - before, 1, 3 + 4);
     }
 
-    /// <summary>Its node is lost; the directories below it live elsewhere.</summary>
+    /// <summary>Covers a directory whose node is lost while its subdirectories run on other nodes.</summary>
     [Fact]
     public void A_directory_on_the_way_that_does_not_answer_is_passed_by_what_it_said_last()
     {
@@ -363,7 +363,7 @@ public class OperationTests
         Assert.Equal(["f", "g"], _eos.Ls("/eos/dev/a"));
         Assert.Equal(asked, _eos.Told.Count(m => _eos.Silent.Contains(m.Directory)));
 
-        _eos.Now += TimeSpan.FromMinutes(90); // that is too long ago: now it has to answer
+        _eos.Now += TimeSpan.FromMinutes(90); // The cached data has expired, so the directory must respond.
         _eos.Must(h => new Rename(h, "/eos/dev/a", "/eos/dev/b", false));
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new List(h, "/eos/dev/a", "", false)));
     }

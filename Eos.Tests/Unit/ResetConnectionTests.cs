@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit;
 
 public sealed class ResetConnectionTests
 {
-    /// <summary>As a server does that is killed. Callers take any other exception for a fault of their own.</summary>
+    /// <summary>Simulates a killed server. Callers treat any other exception type as a local fault.</summary>
     [Fact]
     public async Task A_connection_that_is_reset_at_once_is_a_failed_request()
     {

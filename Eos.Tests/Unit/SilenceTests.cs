@@ -6,7 +6,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What a client says while no gateway answers.</summary>
+/// <summary>Tests what a client reports while no gateway responds.</summary>
 public class SilenceTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -106,14 +106,14 @@ public class SilenceTests
             Notices = text => told?.TrySetResult(text),
         };
 
-    /// <summary>Answers nothing until it is told to, and knows why.</summary>
+    /// <summary>A transport that does not reply until <c>Answers</c> is set, and diagnoses the given problem.</summary>
     private sealed class DeafTransport(LinkProblem? problem) : IGatewayTransport
     {
         private ITransportUser _user = null!;
 
         public bool Answers { get; set; }
 
-        /// <summary>Comes once, before the answer.</summary>
+        /// <summary>A stall notice that is sent once, before the response.</summary>
         public Stalled? Stall { get; set; }
 
         public void Start(ITransportUser user) => _user = user;

@@ -18,6 +18,6 @@ public class SmallUploadTurnsTests
 
         var later = taken.Skip(perSecond).Distinct().ToList();
         Assert.Equal(turnsOfASecond, later.Count);
-        Assert.Equal((ulong)turnsOfASecond - 1, later[^1] - later[0]); // so no group of disks is skipped
+        Assert.Equal((ulong)turnsOfASecond - 1, later[^1] - later[0]); // Turns are consecutive, so no group is skipped.
     }
 }

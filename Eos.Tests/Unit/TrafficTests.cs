@@ -89,7 +89,7 @@ public class TrafficTests
         Assert.Equal([Reads], ShapingRules.Plan(policies, Loads(), _ => 0, ShapingPlan.None, Default).Rates.Keys);
     }
 
-    /// <summary>A disk of 100 MB/s serves its waiting transfers in turn.</summary>
+    /// <summary>Models a 100 MB/s disk that serves its waiting transfers round-robin.</summary>
     [Theory]
     [InlineData(1000, 60)]
     [InlineData(5, 5)]

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Changing a file in place, as the namespace sees it.</summary>
+/// <summary>Tests how the namespace handles in-place updates of files.</summary>
 public class UpdateOperationTests
 {
     private const string Path = "/eos/dev/f";
@@ -48,7 +48,7 @@ public class UpdateOperationTests
         Assert.Equal(3ul, Info().Content.Size);
     }
 
-    /// <summary>The answer to the first try was lost with a node, whose replica has been made elsewhere.</summary>
+    /// <summary>A node failed before the first response arrived, and its replica was recreated elsewhere.</summary>
     [Fact]
     public void A_repeated_open_whose_file_has_got_another_replica_is_busy_and_a_new_one_commits()
     {
@@ -150,7 +150,7 @@ public class UpdateOperationTests
         var open = Open();
         var next = new OpenId(new OpId(Guid.NewGuid(), 1));
         Assert.IsType<FstProtocol.Committed>(_eos.Commit(open, 4, next));
-        Assert.IsType<FstProtocol.Committed>(_eos.Commit(open, 4, next)); // repeated
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(open, 4, next)); // A retry of the same commit.
         Assert.Equal(4ul, Info().Content.Size);
         var continued = _eos.State(Parent()).Opens[next];
         Assert.Equal((open.Open, open.File), (continued.Plan.Updates, continued.File));

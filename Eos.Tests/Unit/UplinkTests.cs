@@ -9,7 +9,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What a node with disks only sends, whom it chooses, and what it gets.</summary>
+/// <summary>Tests a disk-only node's uplink: its reports, its gateway selection and the data it receives.</summary>
 public sealed class UplinkTests
 {
     private static readonly Incarnation Node = new("host:2552", 7);

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Work is never left behind, however few threads are woken for it.</summary>
+/// <summary>Tests that all queued work runs, however few threads are woken for it.</summary>
 public class WorkQueueTests
 {
     [Theory]
@@ -69,7 +69,7 @@ public class WorkQueueTests
     public async Task Work_goes_on_at_once_while_its_thread_waits_for_a_disk()
     {
         var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
-        for (var round = 0; round < 100; round++) // a miscounted thread would stop the next round
+        for (var round = 0; round < 100; round++) // A wrong thread count would stall the next round.
         {
             await queue.Yield();
             var (before, meanwhile) = (new Turn(), new Turn());
@@ -131,7 +131,8 @@ public class WorkQueueTests
     public async Task A_request_that_hangs_does_not_do_so_on_the_thread_that_another_has_lent()
     {
         var queue = new WorkQueue(mostThreads: 2);
-        for (var round = 0; round < 200; round++) // a thread is lent only while the whole process is idle
+        // Repeat, because a thread is lent only while the whole process is idle.
+        for (var round = 0; round < 200; round++)
         {
             var (answer, disk) = (new TaskCompletionSource(), new TaskCompletionSource());
             var hanging = new OneThreadContext(queue).Begin(HangAsync, answer.Task);
@@ -154,7 +155,7 @@ public class WorkQueueTests
         }
     }
 
-    /// <summary>Tells the context that it has run in.</summary>
+    /// <summary>A work item that completes with the synchronization context in which it ran.</summary>
     private sealed class Turn()
         : TaskCompletionSource<SynchronizationContext?>(TaskCreationOptions.RunContinuationsAsynchronously),
             IThreadPoolWorkItem

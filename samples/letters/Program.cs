@@ -5,14 +5,14 @@ using Eos.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-// an application with an actor system, and Eos in it; everything that Eos owns lies in one folder
+// An application that embeds Eos in its actor system. Eos keeps all its data in one directory.
 var builder = Host.CreateApplicationBuilder();
 builder.Services.AddAkka("letters", akka => akka.WithEos(args is [var folder] ? folder : "data"));
 builder.Services.AddEosClient();
 using var host = builder.Build();
 await host.StartAsync();
 
-// the client is a service like any other
+// The client is resolved from dependency injection like any other service.
 var files = host.Services.GetRequiredService<EosClient>();
 await files.MakeDirectoryAsync("/eos/dev/letters/2026", parents: true);
 var stored = await files.PutAsync("/eos/dev/letters/2026/first", new MemoryStream("hello"u8.ToArray()));

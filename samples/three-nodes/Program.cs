@@ -7,7 +7,7 @@ using Akka.Remote.Hosting;
 using Eos.Client;
 using Eos.Hosting;
 
-// One of three members of a cluster on this machine. Each has albums of its own, and an Eos node.
+// One of three cluster members on this machine. Each hosts some of the albums and an Eos node.
 var builder = WebApplication.CreateBuilder(args);
 builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.MaxRequestBodySize = 1L << 30);
 var node = builder.Configuration.GetValue("Node", 1);

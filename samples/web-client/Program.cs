@@ -2,7 +2,7 @@ using Eos.Client;
 using Eos.Hosting;
 using Eos.Kernel;
 
-// A web application that keeps its files in an Eos instance elsewhere.
+// A web application that stores its files in a remote Eos instance.
 var builder = WebApplication.CreateBuilder(args);
 builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.MaxRequestBodySize = 1L << 30);
 builder.Services.AddEosClient(builder.Configuration.GetSection("Eos"));

@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `s3 key`: the keys by which users sign requests of S3. They lie beside the configuration, so that neither its dump
-/// nor its log shows a secret.
+/// Implements <c>s3 key</c>, which manages the access keys that sign S3 requests. Keys are stored outside the
+/// configuration, so that its dump and change log never show a secret.
 /// </summary>
 internal static class AccessKeyVerbs
 {
@@ -18,7 +18,7 @@ internal static class AccessKeyVerbs
 
     public const string Rows = "s3-key/";
 
-    /// <summary>Whose key it is, and when it was made, in seconds since 1970.</summary>
+    /// <summary>An S3 access key, with its owner and its creation time in Unix seconds.</summary>
     internal sealed record AccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)
     {
         public KeyScope Scope { get; init; } = KeyScope.Unlimited;
@@ -48,7 +48,7 @@ internal static class AccessKeyVerbs
                     var other => Refuse(Errno.Invalid, $"s3 key '{other}': add, ls, show and rm are known"),
                 })];
 
-    /// <summary>The client chooses id and secret, so that a repeated request makes the same key.</summary>
+    /// <summary>Adds a key. The client chooses the id and secret, so that a retry creates the same key.</summary>
     private static AdminVerdict Add(AdminFacts f, ImmutableArray<AccessKey> known)
     {
         var (id, secret) = (f.Option("id"), f.Option("secret"));
@@ -111,7 +111,7 @@ internal static class AccessKeyVerbs
             $"success: removed key {key.Id}"
         );
 
-    /// <summary>The keys of others are not there for a user.</summary>
+    /// <summary>Finds the requested key. Only root can see the keys of other users.</summary>
     private static AdminVerdict WithKey(AdminFacts f, Func<AccessKey, AdminVerdict> decide) =>
         Look(Rows + f.Word(1), rows =>
             rows.Select(AccessKey.Parse).FirstOrDefault(key => key.Id == f.Word(1)) is { } key
@@ -129,7 +129,7 @@ internal static class AccessKeyVerbs
             .Add("made", $"{key.Made}")
             .Add("limits", $"{key.Scope}");
 
-    /// <summary>For `export` or `env`.</summary>
+    /// <summary>Formats the key as environment variables, for <c>export</c> or <c>env</c>.</summary>
     private static string[] Lines(AccessKey key) =>
         [$"AWS_ACCESS_KEY_ID={key.Id}", $"AWS_SECRET_ACCESS_KEY={key.Secret}"];
 }

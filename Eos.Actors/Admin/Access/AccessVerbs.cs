@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`access`: bans, allowances, redirections, stalls and limits.</summary>
+/// <summary>Implements <c>access</c>: ban lists, allow lists, redirections, stalls and limits.</summary>
 internal static class AccessVerbs
 {
     private const string Section = AccessBook.Section;
@@ -119,7 +119,7 @@ internal static class AccessVerbs
         );
     }
 
-    /// <summary>Headings as EOS has them, its spelling too.</summary>
+    /// <summary>Lists the rules. The headings match those of EOS, including its misspelling.</summary>
     private static AdminVerdict Ls(AdminFacts f)
     {
         var book = AccessBook.Parse(f.Instance);
@@ -215,7 +215,9 @@ internal static class AccessVerbs
         }
     }
 
-    /// <summary>`*` for all, `r:*`, and so on; null: there is no such type.</summary>
+    /// <summary>
+    /// Returns the key of a rule type, such as <c>r:*</c> or <c>*</c> (all), or null if it is unknown.
+    /// </summary>
     private static string? TypeKey(string type) =>
         type.Length == 0 ? "*"
         : Types.Contains(type) ? $"{type}:*"

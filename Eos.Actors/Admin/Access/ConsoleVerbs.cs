@@ -8,7 +8,7 @@ using static Eos.Identity.ConsoleSession;
 
 namespace Eos.Admin;
 
-/// <summary>`console link|login|logout|status`: sessions of browsers.</summary>
+/// <summary>Implements <c>console link|login|logout|status</c>, which manage browser sessions.</summary>
 internal static class ConsoleVerbs
 {
     private const int MaxPerUser = 100;
@@ -17,7 +17,7 @@ internal static class ConsoleVerbs
     public static readonly AdminVerb[] All =
     [
         new("console", "link", AdminRight.Everybody, f => WithFacts(f, Link)),
-        // a port asks on its own account, because rules may keep out a caller who is still nobody
+        // The HTTP endpoint sends this as root, because access rules may block anonymous callers.
         new("console", "login", AdminRight.Root, f => WithFacts(f, LogIn)),
         new("console", "logout", AdminRight.Everybody, LogOut),
         new("console", "status", AdminRight.Everybody, f => WithFacts(f, Status)),
@@ -26,13 +26,13 @@ internal static class ConsoleVerbs
     private static AdminVerdict WithFacts(AdminFacts f, Func<AdminFacts, OperationFacts, AdminVerdict> decide) =>
         Run(facts => new AdminOperation(f.Request, decide(f, facts), f.Who, facts));
 
-    /// <summary>A token or password that has leaked must not lead to a full login.</summary>
+    /// <summary>Requires a full login, so that a leaked token or password cannot be used to obtain one.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
         !f.Who.IsLoggedIn
             ? Refuse(Errno.NotPermitted, "this needs a login, and neither a token nor a password is enough")
             : null;
 
-    /// <summary>The link of a session leads to one that ends no later.</summary>
+    /// <summary>Creates a login link. If a session requests it, the new session expires no later.</summary>
     private static AdminVerdict Link(AdminFacts f, OperationFacts facts)
     {
         if (ValidateCaller(f) is { } refusal)
@@ -55,7 +55,9 @@ internal static class ConsoleVerbs
         return Rows([AdminRecord.Empty.Add("code", link.Sign(keys.Current)), .. NodesOf(facts)]);
     }
 
-    /// <summary>Options: `code`, the `digest` of the session's secret, and the browser's `host`.</summary>
+    /// <summary>
+    /// Redeems a link. Options: <c>code</c>, <c>digest</c> (of the session secret) and <c>host</c> (of the browser).
+    /// </summary>
     private static AdminVerdict LogIn(AdminFacts f, OperationFacts facts)
     {
         if (facts.SigningKeys() is not { } keys || ConsoleLink.Open(f.Option("code"), keys) is not { } link)
@@ -68,7 +70,7 @@ internal static class ConsoleVerbs
         return Change(now => Begin(now, link.Id, session, link.Lineage, f.Now) with { Note = note }, link.Id);
     }
 
-    /// <summary>Also removes the rows of sessions that are over.</summary>
+    /// <summary>Returns the change that starts a session and removes the rows of expired sessions.</summary>
     internal static Revision Begin(
         InstanceState instance,
         string id,
@@ -82,7 +84,7 @@ internal static class ConsoleVerbs
         if (In(instance).Any(row => row.Id == id || (row.Session.IsLoggedOut && FamilyOf(row.Id) == FamilyOf(id))))
             return Revision.Refuse(Errno.KeyExpired, UsedLink);
 
-        // nodes whose clocks are behind still take the link of a session that has just ended
+        // Keep expired sessions for a while: a node with a slow clock would accept their links again.
         var isOver = In(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
         if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MaxPerUser)
             return Revision.Refuse(
@@ -102,7 +104,10 @@ internal static class ConsoleVerbs
         );
     }
 
-    /// <summary>Ends the family that asks; from elsewhere all of the caller, or with `all` of everybody.</summary>
+    /// <summary>
+    /// Logs out the calling session and the sessions linked to it. Called without a session, logs out all sessions of
+    /// the user, or with <c>all</c> of every user.
+    /// </summary>
     private static AdminVerdict LogOut(AdminFacts f)
     {
         if (ValidateCaller(f) is { } refusal)
@@ -125,7 +130,7 @@ internal static class ConsoleVerbs
         );
     }
 
-    /// <summary>The caller, then the nodes. It is answered also while the group is not.</summary>
+    /// <summary>Returns the caller's identity and the nodes. Works even if the metadata store is down.</summary>
     private static AdminVerdict Status(AdminFacts f, OperationFacts facts)
     {
         var right = Enum.GetValues<AdminRight>().Last(right => AdminTable.May(right, f.Who));

@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `macaroon PATH CAVEAT… --seconds N`: issues one that stands for the caller at a path. The path need not exist, and
-/// no right is checked now: the caller's rights are judged at each use.
+/// Implements <c>macaroon PATH CAVEAT… --seconds N</c>, which issues a macaroon that acts as the caller on a path. The
+/// path need not exist. The caller's permissions are checked on each use, not when it is issued.
 /// </summary>
 internal sealed class MacaroonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)

@@ -7,7 +7,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`password new|ls|rm`: passwords for HTTPS. Users keep their own, and root those of everybody.</summary>
+/// <summary>
+/// Implements <c>password new|ls|rm</c> for HTTPS passwords. Users manage their own; root manages all.
+/// </summary>
 internal static class PasswordVerbs
 {
     private const int MaxPerUser = 16;
@@ -21,13 +23,13 @@ internal static class PasswordVerbs
         new("password", "rm", AdminRight.Everybody, f => ValidateCaller(f) ?? Remove(f)),
     ];
 
-    /// <summary>A token or password that has leaked must not lead to a lasting login.</summary>
+    /// <summary>Requires a full login, so that a leaked token or password cannot gain lasting access.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
         !f.Who.IsLoggedIn
             ? Refuse(Errno.NotPermitted, "passwords are managed after a login, and not with a token or a password")
             : null;
 
-    /// <summary>Answers with the name of the user.</summary>
+    /// <summary>Stores a new password and replies with the user name.</summary>
     private static AdminVerdict Create(AdminFacts f)
     {
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)

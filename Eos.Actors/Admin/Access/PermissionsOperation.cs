@@ -8,7 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `permissions preview|posix PATH`: lists whose access POSIX permissions would change in a tree, or sets them.
+/// Implements <c>permissions preview|posix PATH</c>: <c>posix</c> switches a tree to POSIX permissions, and
+/// <c>preview</c> lists whose access that would change.
 /// </summary>
 internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts facts)
     : Operation(admin.Request.Head, RecycleBin.Keeper, facts)
@@ -42,10 +43,10 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
             : AdminOperation.Part(admin.Request, [.. changes.Records], []);
     }
 
-    /// <summary>Counts the files for each user or group whose right to read or write them would change.</summary>
+    /// <summary>Counts, per user and group, the files whose read or write access would change.</summary>
     private sealed class AccessChanges(UserBook users, Func<Caller> root) : ITreeVisitor
     {
-        /// <summary>Stands for a user, and for a group, that nothing names.</summary>
+        /// <summary>A placeholder id for a user or group that no owner or ACL entry refers to.</summary>
         private const uint Anybody = uint.MaxValue - 1;
 
         private readonly SortedDictionary<string, (string Who, string Change, ulong Files, string Example)> _counts =
@@ -95,7 +96,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
 
         public Task PauseAsync() => Task.CompletedTask;
 
-        /// <summary>Everybody whom the file or its directory names, and somebody whom they don't.</summary>
+        /// <summary>Returns the owners and ACL subjects of the file and its directory, plus "others".</summary>
         private IEnumerable<(string Who, Caller Caller)> CallersOf(DirectoryRecord directory, FileRecord file)
         {
             var named = new[] { EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.OwnerKey }

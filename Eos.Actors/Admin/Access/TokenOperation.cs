@@ -11,8 +11,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `token`: issues one for paths, or shows what one says. Root issues any; others for what is theirs, or where a rule
-/// gives them `t`, never for more than they may do themselves, and in their own name.
+/// Implements <c>token</c>, which issues a token for paths or shows a token's contents. Root can issue any token. Other
+/// users need to own the directory or have the ACL flag <c>t</c>, and their tokens carry their own name and at most
+/// their own permissions.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TokenOperation(Administer request, VirtualIdentity who, OperationFacts facts)
@@ -54,7 +55,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         return new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
     }
 
-    /// <summary>Writes into the token where its paths lead now, and whose directory that is.</summary>
+    /// <summary>Adds the currently resolved paths, and the owner of their directory, to the token.</summary>
     private async Task<Result<EosToken>> BindAsync(EosToken draft)
     {
         var tracer = new PathTracer(request.Head, Who, Facts, Context);
@@ -75,7 +76,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         return draft with { RealPaths = [.. real], DirectoryOwner = isForUser ? owners.Single() : null };
     }
 
-    /// <summary>Null: the directory is root's, or its owner cannot reach it to move anything there.</summary>
+    /// <summary>Returns the directory's owner, or null if that is root or cannot reach it to move files in.</summary>
     private Owner? OwnerOf(TracedPath traced)
     {
         if (traced.Directories is not [.., { Owner: { Uid: not 0 } owner }])
@@ -134,7 +135,8 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
     }
 
     /// <summary>
-    /// The directory that a path is or lies in must be the caller's, and open to it in every way that the token is.
+    /// Checks that the caller may issue tokens for a directory (for a file, its parent) and has every permission that
+    /// the token grants.
     /// </summary>
     private async Task<IFinal?> CheckRightsAsync(string text, EosToken draft)
     {
@@ -155,7 +157,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         return null;
     }
 
-    /// <summary>As paths of requests are compared with it.</summary>
+    /// <summary>Normalizes a path to the form in which request paths are compared with it.</summary>
     private static string Normal(string text)
     {
         if (EosPath.Parse(text).Path is not { IsRoot: false } path)

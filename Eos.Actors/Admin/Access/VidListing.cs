@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`vid ls`: the rules as lines, all of them or those that the options name.</summary>
+/// <summary>Implements <c>vid ls</c>, which prints all mapping rules or those that the options select.</summary>
 internal static class VidListing
 {
     private const string Gateways = "tident";
@@ -70,7 +70,7 @@ internal static class VidListing
         string Group(uint gid) => f.Has("n") ? gid.ToString(CultureInfo.InvariantCulture) : f.Users.Group(gid);
     }
 
-    /// <summary>A rule by the name that the node has for the user names no one in particular.</summary>
+    /// <summary>Returns the id to print, or a placeholder if the rule maps each user by their own name.</summary>
     private static string Half(MapRule rule, string id) =>
         rule.Pattern == MapRule.ByName || rule.Protocol == Gateways ? "<pwd>" : id;
 

@@ -7,15 +7,16 @@ using static Eos.Admin.AdminVerdict;
 namespace Eos.Admin;
 
 /// <summary>
-/// `vid`: who is who, and who may act for whom. The rules stand in the configuration's section `vid`.
+/// Implements <c>vid</c>, which maps clients to identities and controls who may act as another user. The rules are
+/// stored in the configuration section <c>vid</c>.
 /// </summary>
 internal static class VidVerbs
 {
     private const string Section = VidBook.Section;
 
     /// <summary>
-    /// Authentication methods that rules may be about. Those that no endpoint of this instance offers yet are stored
-    /// and never match.
+    /// The authentication methods that a rule may name. Rules for methods that no endpoint offers yet are stored but
+    /// never match.
     /// </summary>
     private static readonly string[] Protocols =
     [
@@ -67,7 +68,7 @@ internal static class VidVerbs
         ),
     ];
 
-    /// <summary>`vid set membership uid -uids a,b | -gids a,b | +sudo | -sudo`.</summary>
+    /// <summary>Handles <c>vid set membership uid -uids a,b | -gids a,b | +sudo | -sudo</c>.</summary>
     private static AdminVerdict Membership(AdminFacts f)
     {
         if (f.Users.Uid(f.Word(1)) is not { } uid)
@@ -91,7 +92,7 @@ internal static class VidVerbs
         }
     }
 
-    /// <summary>`vid set map -sss name vuid:7 vgid:8`.</summary>
+    /// <summary>Handles <c>vid set map</c>, for example <c>vid set map -sss name vuid:7 vgid:8</c>.</summary>
     private static AdminVerdict Map(AdminFacts f)
     {
         var protocol = f.Word(1).TrimStart('-');
@@ -123,7 +124,9 @@ internal static class VidVerbs
             ? Set($"geotag:{f.Word(1)}", f.Word(2))
             : Bad("vid set geotag ADDRESS-PREFIX TAG, where each part of a tag between :: has 1 to 8 characters");
 
-    /// <summary>`vid rm key`, as `vid ls` shows it, or `vid rm membership uid`.</summary>
+    /// <summary>
+    /// Handles <c>vid rm membership uid</c> and <c>vid rm key</c>, with a key as <c>vid ls</c> prints it.
+    /// </summary>
     private static AdminVerdict Remove(AdminFacts f)
     {
         var keys =
@@ -161,7 +164,9 @@ internal static class VidVerbs
         );
     }
 
-    /// <summary>`vid add|remove gateway host [prot]`: users of that machine are believed who they are.</summary>
+    /// <summary>
+    /// Handles <c>vid add|remove gateway host [prot]</c>. Eos trusts the user identities that such a host sends.
+    /// </summary>
     private static AdminVerdict Gateway(AdminFacts f, bool isAdded)
     {
         var host = f.Word(1);

@@ -8,7 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `who`, `whoami` and `member`: callers of the node that answers, the caller itself, and who is in a group.
+/// Implements <c>who</c> (this node's clients), <c>whoami</c> (the caller's identity) and <c>member</c> (group
+/// membership).
 /// </summary>
 internal static class WhoVerbs
 {
@@ -97,7 +98,9 @@ internal static class WhoVerbs
         string User(uint uid) => f.Has("n") ? uid.ToString(CultureInfo.InvariantCulture) : f.Users.User(uid);
     }
 
-    /// <summary>An egroup is a group of the node's: so there is nothing that could be out of date.</summary>
+    /// <summary>
+    /// Checks whether the caller is in an egroup. Egroups are the node's own groups, so there is no cache to refresh.
+    /// </summary>
     private static AdminVerdict Member(AdminFacts f)
     {
         var group = f.Word(0);

@@ -12,8 +12,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Stores a user or a team, then makes its directory as root. If it is cut short between the two, the same command
-/// completes it.
+/// Stores a user or team, then creates its directory as root. If it is interrupted between the two steps, repeating the
+/// command completes it.
 /// </summary>
 internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     : Operation(admin.Request.Head, RecycleBin.Keeper, facts)
@@ -25,19 +25,19 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         OfTeam = 0x1f8, // 0770
         Public = 0x1ed; // 0755
 
-    /// <summary>Null: the command makes none.</summary>
+    /// <summary>The path of the directory to create, or null if the command creates none.</summary>
     public string? Directory { get; init; }
 
-    /// <summary>Whose the directory is to be; root's for a team. Null: the id is not chosen yet.</summary>
+    /// <summary>Returns the directory's owner (root for a team), or null if the id is not assigned yet.</summary>
     public Func<InstanceState, Owner?> OwnerIn { get; init; } = _ => null;
 
-    /// <summary>The user or team was there before the command.</summary>
+    /// <summary>Whether the user or team existed before the command.</summary>
     public bool Exists { get; init; }
 
-    /// <summary>Gets the path of the directory.</summary>
+    /// <summary>Builds the configuration change from the current state and the directory's path.</summary>
     public required Func<InstanceState, string, Revision> Revise { get; init; }
 
-    /// <summary>Gets the lines that say what became of the directory.</summary>
+    /// <summary>Builds the response from the new state and the output lines about the directory.</summary>
     public required Func<InstanceState, ImmutableArray<string>, Report> Describe { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -111,7 +111,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             _ => new Result<InstanceState>(new Unknown(Op, "the metadata store does not answer")),
         };
 
-    /// <summary>It is private from its first moment, whatever the directory above allows.</summary>
+    /// <summary>Creates the directory, private from the start regardless of its parent's permissions.</summary>
     private async Task<IFinal?> MakeAsync(EosPath path, Owner owner)
     {
         var made = await WithOwnIdAsync(call =>

@@ -12,11 +12,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Records where stored credentials come from, and ends them with all that was derived from them. Pure.
+/// Pure rules that record the origin of stored credentials, and revoke credentials together with those derived from
+/// them.
 /// </summary>
 internal static class CredentialRules
 {
-    /// <summary>The lineage of a credential that the caller creates. Empty: the format records none.</summary>
+    /// <summary>Returns the lineage for a new credential, or "" if the storage format records none.</summary>
     public static string OriginOf(AdminFacts f, uint uid) =>
         f.Format >= Levels.OfAccounts ? Lineage.Derive(f.Who, uid, f.Instance) : "";
 
@@ -26,7 +27,7 @@ internal static class CredentialRules
     public static Revision Record(Revision revision, string id, string origin) =>
         origin.Length == 0 ? revision : revision.And(Lineage.OriginSection, id, origin);
 
-    /// <summary>Removes a credential and the stored ones that were derived from it.</summary>
+    /// <summary>Removes a credential and all stored credentials that were derived from it.</summary>
     public static Revision Remove(Revision revision, InstanceState instance, string id, Instant now) =>
         instance
             .Section(Lineage.OriginSection)
@@ -36,8 +37,8 @@ internal static class CredentialRules
             .Aggregate(revision, (all, one) => Drop(all, instance, one, now));
 
     /// <summary>
-    /// Ends one credential. Tokens that were derived from it are stored nowhere, and <c>config load</c> restores
-    /// passwords, so its id is kept.
+    /// Revokes one credential. Its id is kept in the revocation list, because derived tokens are not stored and
+    /// <c>config load</c> can restore passwords.
     /// </summary>
     public static Revision Revoke(InstanceState instance, uint uid, string id, Instant now) =>
         Remove(
@@ -49,8 +50,8 @@ internal static class CredentialRules
             now
         );
 
-    /// <summary>Ends all credentials of a user, which makes the ids of the revoked ones needless.</summary>
-    /// <param name="listed">The ids of the stored ones, some of which may be older than lineages.</param>
+    /// <summary>Revokes all credentials of a user and clears the user's now redundant revocation list.</summary>
+    /// <param name="listed">The ids of the stored credentials, some of which may have no lineage.</param>
     public static Revision RevokeAll(InstanceState instance, uint uid, IEnumerable<string> listed, Instant now)
     {
         var next = $"{Lineage.GenerationOf(uid, instance) + 1}";
@@ -66,7 +67,7 @@ internal static class CredentialRules
         where row.Value == $"{uid}" && !row.Key.StartsWith(CredentialIds.User, StringComparison.Ordinal)
         select row.Key;
 
-    /// <summary>Logs out the console sessions that go back to no password and no single sign-on.</summary>
+    /// <summary>Logs out the console sessions that do not derive from a password or single sign-on.</summary>
     public static Revision EndLinkedSessions(Revision revision, InstanceState instance, Instant now) =>
         ConsoleSession
             .In(instance)
@@ -74,7 +75,7 @@ internal static class CredentialRules
             .Where(id => !Lineage.Ids(instance[Lineage.OriginSection, id] ?? "").Any(IsOfAccount))
             .Aggregate(revision, (all, id) => Drop(all, instance, id, now));
 
-    /// <summary>Removes the rows of one credential. What was derived from it stays.</summary>
+    /// <summary>Removes the rows of one credential, but keeps the credentials derived from it.</summary>
     public static Revision Drop(Revision revision, InstanceState instance, string id, Instant now)
     {
         var colon = id.IndexOf(':') + 1;

@@ -11,13 +11,15 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`user credentials|revoke|logout`. Users manage their own; root and sudoers those of everybody.</summary>
+/// <summary>
+/// Implements <c>user credentials|revoke|logout</c>. Users manage their own credentials; root and sudoers manage all.
+/// </summary>
 internal static class CredentialVerbs
 {
-    /// <summary>Each leaves a row until all credentials of its user are revoked.</summary>
+    /// <summary>The max number of revocations per user. Each keeps a row until <c>revoke --all</c>.</summary>
     private const int MaxRevoked = 500;
 
-    /// <param name="Expires">Seconds since 1970, as <paramref name="Created"/>. 0: not known, or never.</param>
+    /// <summary>A listed credential. Times are in Unix seconds; 0 means unknown or never.</summary>
     internal sealed record Credential(string Id, long Created, long Expires, string Label);
 
     public static readonly AdminVerb[] All =
@@ -31,7 +33,7 @@ internal static class CredentialVerbs
         new("user", "logout", AdminRight.Everybody, LogOut),
     ];
 
-    /// <summary>Reads all credentials of a user that count now.</summary>
+    /// <summary>Reads all currently valid credentials of a user.</summary>
     public static AdminVerdict Read(AdminFacts f, uint uid, Func<ImmutableArray<Credential>, AdminVerdict> decide) =>
         Look(AccessKeyVerbs.Rows, keys =>
             Look(IssuedToken.RowsOf(uid), tokens =>
@@ -56,7 +58,9 @@ internal static class CredentialVerbs
             )
         );
 
-    /// <summary>The change that ends all credentials of a user, the password and the invitation included.</summary>
+    /// <summary>
+    /// Returns the change that revokes all credentials of a user, including the password and invitation.
+    /// </summary>
     public static Revision RevokeAll(InstanceState now, uint uid, IEnumerable<Credential> all, Instant time)
     {
         var revision = CredentialRules.RevokeAll(now, uid, all.Select(one => one.Id), time);
@@ -148,7 +152,7 @@ internal static class CredentialVerbs
         }
     }
 
-    /// <summary>Ends the stored login that asks. Keys and tokens that were made with it stay.</summary>
+    /// <summary>Ends the caller's stored login. Keys and tokens that were created with it stay valid.</summary>
     private static AdminVerdict LogOut(AdminFacts f)
     {
         var id = CredentialIds.Login + LoginText.IdOf(f.Request.Head.Claim.Token);

@@ -12,12 +12,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// The record of a token, by which it is listed and revoked. It lies beside the configuration, so that issuing a token
-/// changes nothing that all nodes read.
+/// The record used to list and revoke a token. It is stored outside the configuration, so that issuing a token does not
+/// change state that every node reads.
 /// </summary>
 internal sealed record IssuedToken(string Row, string Id, long Created, long Expires, string Lineage, string Label)
 {
-    /// <summary>Of more tokens of a user, those that expire first are not listed.</summary>
+    /// <summary>The max number of tokens listed per user. Those that expire first are dropped.</summary>
     private const int MaxListed = 1000;
 
     private const int MaxLabel = 200;
@@ -39,8 +39,8 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
         );
     }
 
-    /// <summary>Stores the record, and drops those of expired tokens.</summary>
-    /// <returns>False: the metadata store does not answer.</returns>
+    /// <summary>Stores a token's record and removes the records of expired tokens.</summary>
+    /// <returns>False if the metadata store does not respond.</returns>
     public static async Task<bool> RecordAsync(IOperationContext context, uint uid, EosToken token, Instant now)
     {
         if (

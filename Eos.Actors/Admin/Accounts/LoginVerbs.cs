@@ -12,9 +12,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `login hash|accept|change|bind|begin`: what a node's HTTP endpoint asks on its own account while a user logs in. The
-/// endpoint computes slow hashes and talks to the identity provider. Each answer names the user and the credential
-/// that `login begin` derives a session or a stored login from.
+/// Implements <c>login hash|accept|change|bind|begin</c>, which a node's HTTP endpoint sends as root during a login.
+/// The endpoint itself computes slow hashes and contacts the identity provider. Each response names the user and the
+/// credential from which <c>login begin</c> derives a session or stored login.
 /// </summary>
 internal static class LoginVerbs
 {
@@ -53,7 +53,7 @@ internal static class LoginVerbs
                 : null
         );
 
-    /// <summary>A new password logs the user out everywhere. Keys and tokens stay until they are revoked.</summary>
+    /// <summary>Sets a password and logs the user out everywhere. Keys and tokens stay valid.</summary>
     private static AccountOperation SetPassword(
         AdminFacts f,
         OperationFacts facts,
@@ -103,8 +103,8 @@ internal static class LoginVerbs
         || id.StartsWith(CredentialIds.Console, StringComparison.Ordinal);
 
     /// <summary>
-    /// Finds the user of a `subject`. The first sign-on binds it to the user of an invitation's `code`, or of a
-    /// verified `email`.
+    /// Finds the user of a single sign-on <c>subject</c>. The first sign-on binds the subject to the user with the
+    /// invitation <c>code</c> or the verified <c>email</c>.
     /// </summary>
     private static AccountOperation Bind(AdminFacts f, OperationFacts facts)
     {
@@ -142,7 +142,7 @@ internal static class LoginVerbs
         }
     }
 
-    /// <param name="credentialOf">Gives the id of the credential that was shown, for its user alone.</param>
+    /// <param name="credentialOf">Returns the presented credential's id for its user, and null for others.</param>
     private static AccountOperation Storing(
         AdminFacts f,
         OperationFacts facts,
@@ -166,7 +166,8 @@ internal static class LoginVerbs
         };
 
     /// <summary>
-    /// Options: the `credential`, the `id` and `digest` of the new one, `host`, and `console` or `label`.
+    /// Starts a session or stored login. Options: the presented <c>credential</c>, the new <c>id</c> and <c>digest</c>,
+    /// <c>host</c>, and <c>console</c> or <c>label</c>.
     /// </summary>
     private static Revision Begin(AdminFacts f, InstanceState now)
     {

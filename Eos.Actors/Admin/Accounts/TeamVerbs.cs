@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`team add|ls|join|leave|rm`: the groups that the instance stores.</summary>
+/// <summary>Implements <c>team add|ls|join|leave|rm</c>. A team is a user group that the instance stores.</summary>
 internal static class TeamVerbs
 {
     public static readonly AdminVerb[] All =

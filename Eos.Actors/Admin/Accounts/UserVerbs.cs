@@ -11,16 +11,16 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`user add|ls|show|invite|disable|enable|rm|names`: the users that the instance stores.</summary>
+/// <summary>Implements <c>user add|ls|show|invite|disable|enable|rm|names</c> for stored user accounts.</summary>
 internal static class UserVerbs
 {
-    /// <summary>Users and teams together. Every node holds them in memory.</summary>
+    /// <summary>The max number of users and teams combined. Every node holds them in memory.</summary>
     public const int MaxAccounts = 5_000;
 
     private const int MaxName = 32,
         MaxEmail = 254;
 
-    /// <summary>The ids up to this one have rights of their own.</summary>
+    /// <summary>The highest reserved uid. Ids up to this value have special permissions.</summary>
     private const uint LastReservedUid = VirtualIdentity.NobodyId;
 
     public static readonly AdminVerb[] All =
@@ -37,7 +37,9 @@ internal static class UserVerbs
         Reading("user", "names", Names),
     ];
 
-    /// <summary>An invitation takes an account over, so administrators who are no sudoers manage none.</summary>
+    /// <summary>
+    /// Defines a command that only root and sudoers may run, because an invitation can take over an account.
+    /// </summary>
     public static AdminVerb Managing(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
         new(noun, verb, AdminRight.Administrator, f =>
             f.Who.IsSudoer && f.Who.IsLoggedIn
@@ -52,7 +54,7 @@ internal static class UserVerbs
                 : decide(f)
         );
 
-    /// <summary>Null: it may name a user or a team.</summary>
+    /// <summary>Returns an error, or null if the name is valid for a user or team.</summary>
     public static AdminVerdict? ValidateName(string name) =>
         name.Length is > 0 and <= MaxName
         && char.IsAsciiLetterLower(name[0])
@@ -66,7 +68,8 @@ internal static class UserVerbs
             );
 
     /// <summary>
-    /// Policies and mapping rules name users and teams, so a namesake would get the rights of a removed one.
+    /// Rejects the name of a removed user or team, because policies and mapping rules that use the name would apply to
+    /// the new one.
     /// </summary>
     public static Revision? RefuseUsedName(AdminFacts f, AccountTable book) =>
         book.WasUsed(f.Word(0)) && !f.Has("reuse-name")
@@ -157,7 +160,7 @@ internal static class UserVerbs
             InvitationExpires = f.Now.Seconds + InvitationCode.LifeSeconds,
         };
 
-    /// <summary>A new invitation replaces the open one, and the password when it is accepted.</summary>
+    /// <summary>Replaces any pending invitation. Accepting the new one replaces the password.</summary>
     private static AdminVerdict Invite(AdminFacts f, Account user) =>
         ValidateEmail(f, user.Name)
         ?? Run(facts => new AccountOperation(f, facts)
@@ -172,7 +175,7 @@ internal static class UserVerbs
             Describe = (now, lines) => Invited(f, facts, AccountTable.Of(now).User(user.Uid)!, lines),
         });
 
-    /// <summary>The user with the code of the invitation, then the nodes, whose consoles accept it.</summary>
+    /// <summary>Reports the user and the invitation code, then the nodes whose consoles accept it.</summary>
     private static Report Invited(AdminFacts f, OperationFacts facts, Account user, ImmutableArray<string> lines)
     {
         var code =
@@ -228,7 +231,7 @@ internal static class UserVerbs
         return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -7} {pair.Value}".TrimEnd()));
     }
 
-    /// <summary>What clients need to show names for numbers.</summary>
+    /// <summary>Returns the table that clients use to display uids and gids as names.</summary>
     private static AdminVerdict Names(AdminFacts f) =>
         Rows(
             f.Users.Accounts.Users.Select(user =>

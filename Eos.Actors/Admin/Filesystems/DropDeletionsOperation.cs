@@ -7,10 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `fs dropdeletion`: all that a filesystem is to delete is forgotten, by the rows of the index, some thousand for each
-/// request; the client asks on as long as there are more.
+/// Implements <c>fs dropdeletion</c>, which discards a filesystem's pending deletions. Each request handles a batch of
+/// index rows; the client repeats it until none are left.
 /// </summary>
-/// <param name="isKnown">Else ENOENT, unless something waits for it all the same.</param>
+/// <param name="isKnown">Whether the filesystem exists. If not, and nothing is pending, the result is ENOENT.</param>
 internal sealed class DropDeletionsOperation(
     Administer request,
     FsId fs,
@@ -19,7 +19,7 @@ internal sealed class DropDeletionsOperation(
     OperationFacts facts
 ) : Operation(request.Head, who, facts)
 {
-    /// <summary>Rows in one reading, and readings in one request.</summary>
+    /// <summary>The number of rows per page, and the max number of pages per request.</summary>
     private const int PageSize = 1000,
         Pages = 10;
 

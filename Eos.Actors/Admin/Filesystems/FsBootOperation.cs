@@ -8,9 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `fs boot`: filesystems look at their mounts again, and with `--syncdisk` at all that lies there. They say how it
-/// went
-/// in their reports.
+/// Implements <c>fs boot</c>: filesystems recheck their mounts, and with <c>--syncdisk</c> all stored files. The
+/// results arrive in their heartbeat reports.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FsBootOperation(

@@ -10,8 +10,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `fs clone`: the other filesystem fetches what this one has and it has not. Safe to repeat: `fs compare` says what is
-/// left.
+/// Implements <c>fs clone</c>, which queues copies of the files that the source has and the target lacks. Safe to
+/// repeat; <c>fs compare</c> shows what is left.
 /// </summary>
 internal sealed class FsCloneOperation(
     Administer request,
@@ -48,9 +48,9 @@ internal sealed class FsCloneOperation(
 }
 
 /// <summary>
-/// `fs dropfiles`: every replica of the filesystem is given up, as `file drop` does; one that its file needs stays, and
-/// is told. Forced: the namespace forgets them at once, also the last ones, and their bytes stay where they are.
-/// The repair service is asked to replace the copies that files lack afterwards.
+/// Implements <c>fs dropfiles</c>, which drops each replica on a filesystem as <c>file drop</c> does. Replicas that a
+/// file needs are kept and reported. If forced, even last replicas are removed from the namespace at once, and the data
+/// stays on disk. Files left short of copies are queued for repair.
 /// </summary>
 internal sealed class FsDropFilesOperation(
     Administer request,
@@ -102,7 +102,7 @@ internal sealed class FsDropFilesOperation(
             );
     }
 
-    /// <summary>The files that stay readable without this filesystem. Each of the others gets a line.</summary>
+    /// <summary>Returns the files that stay readable without this filesystem, and reports the others.</summary>
     private async Task<Dictionary<FileId, DirectoryProtocol.VerifiedReplicas>> VerifyAsync(List<FsFile> files)
     {
         var guard = new DropGuard(Context, Op);
@@ -124,10 +124,10 @@ internal sealed class FsDropFilesOperation(
 }
 
 /// <summary>
-/// `fs dropghosts`: rows of the index without a file are taken away by the directory whose rows they are; it knows best
-/// whether they are ghosts.
+/// Implements <c>fs dropghosts</c>, which removes index rows that have no file. The directory that owns a row checks it
+/// and removes it.
 /// </summary>
-/// <param name="only">Only these files; empty: all.</param>
+/// <param name="only">The files to consider, or empty for all.</param>
 internal sealed class FsDropGhostsOperation(
     Administer request,
     FsId fs,
@@ -156,7 +156,7 @@ internal sealed class FsDropGhostsOperation(
         if (reply is not DirectoryProtocol.Done)
             return $"error: {RefusalOf(reply, $"fxid={file}").Text}";
 
-        // The directory keeps the row of a file that is on its way to another directory.
+        // The directory keeps the row of a file that is being moved to another directory.
         return await ReadRowAsync(file) is null
             ? $"success: dropped ghost entry fxid={file} from fs={Fs}"
             : $"info: kept fxid={file} on fs={Fs}: the file is being moved to another directory";
@@ -164,8 +164,8 @@ internal sealed class FsDropGhostsOperation(
 }
 
 /// <summary>
-/// `fs boot --syncmgm`: the filesystem looks whether it has every replica that the namespace says it has; a missing one
-/// is made from others.
+/// Implements <c>fs boot --syncmgm</c>: the filesystem checks that it has every replica that the namespace lists.
+/// Missing ones are rebuilt from other copies.
 /// </summary>
 internal sealed class FsResyncOperation(
     Administer request,
@@ -185,7 +185,7 @@ internal sealed class FsResyncOperation(
             looks.Add((record, new ReplicaOrder(Fs, Op, OrderKind.Look, record.Id, capability) { IsRepair = true }));
         }
 
-        // The view is read before the boot is ordered, because a booting filesystem briefly does not serve.
+        // Read the view before requesting the boot, because a booting filesystem is briefly unavailable.
         var serves = looks.Count > 0 && Serving(looks[0].File).Contains(Fs);
         if (Request.From == 0)
         {
@@ -201,7 +201,7 @@ internal sealed class FsResyncOperation(
             Lines.Add($"info: without a result from fs={Fs}: {unknown}; repeat the command to be sure");
     }
 
-    /// <returns>Who repairs them.</returns>
+    /// <summary>Queues repair jobs, and returns a message that says how the files will be repaired.</summary>
     private async Task<string> QueueRepairsAsync(List<FileRecord> files)
     {
         var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Repair, [.. files.Select(RepairOf)], []);

@@ -5,7 +5,7 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>`fs clone|dropfiles|dropghosts`: what is done with all files of a filesystem.</summary>
+/// <summary>Implements <c>fs clone|dropfiles|dropghosts</c>, which act on all files of a filesystem.</summary>
 internal static class FsBulkVerbs
 {
     public static AdminVerdict Clone(AdminFacts f)
@@ -26,7 +26,7 @@ internal static class FsBulkVerbs
             ? Run(facts => new FsDropFilesOperation(f.Request, fs.Report.Identity.Id, f.Has("f"), f.Who, facts))
             : FsVerbs.Unknown(f);
 
-    /// <summary>`fs dropghosts FS [FXID…]`.</summary>
+    /// <summary>Handles <c>fs dropghosts FS [FXID…]</c>.</summary>
     public static AdminVerdict DropGhosts(AdminFacts f)
     {
         if (FsVerbs.Find(f) is not { } fs)

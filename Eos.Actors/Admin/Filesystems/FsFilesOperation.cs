@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`fs dumpmd` and the risk that `fs status` tells.</summary>
-/// <param name="report">What is told of some files; with the last of them, how many wait to be deleted.</param>
+/// <summary>Implements <c>fs dumpmd</c> and the risk analysis of <c>fs status</c>.</summary>
+/// <param name="report">Formats a batch of files. The last batch also gets the number of pending deletions.</param>
 internal sealed class FsFilesOperation(
     Administer request,
     FsId fs,
@@ -28,10 +28,10 @@ internal sealed class FsFilesOperation(
     }
 }
 
-/// <summary>What is told of the files of a filesystem. Pure.</summary>
+/// <summary>Pure functions that format reports about the files of a filesystem.</summary>
 internal static class FsFiles
 {
-    /// <summary>`fs dumpmd`: one line a file with what is asked for; all with `-m`.</summary>
+    /// <summary>Formats <c>fs dumpmd</c>: one line per file with the requested fields, or all with <c>-m</c>.</summary>
     public static (IEnumerable<AdminRecord>, IEnumerable<string>) Dump(AdminFacts f, IReadOnlyList<FsFile> files)
     {
         var ghosts = files.Where(file => file.Record is null).Select(file => $"# warning: ghost entry fxid={file.Id}");
@@ -45,7 +45,7 @@ internal static class FsFiles
         );
     }
 
-    /// <summary>How many files would suffer, and with `-l` which.</summary>
+    /// <summary>Counts the files that are at risk or inaccessible, and with <c>-l</c> lists them.</summary>
     public static (IEnumerable<AdminRecord>, IEnumerable<string>) Risk(
         AdminFacts f,
         IReadOnlyList<FsFile> files,
@@ -105,7 +105,7 @@ internal static class FsFiles
         return string.Join(' ', parts);
     }
 
-    /// <summary>As EOS writes a name between ampersands.</summary>
+    /// <summary>Escapes a name for an ampersand-separated list, as EOS does.</summary>
     private static string Sealed(string name) =>
         PlainText.OneLine(name).Replace("&", "#AND#", StringComparison.Ordinal);
 

@@ -10,32 +10,31 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// One file that a filesystem has by the rows of the index: where it is, and its record. Null: there is no such file,
-/// the row is a ghost.
+/// A file that the index lists for a filesystem. <c>Record</c> is null for a ghost entry, whose file does not exist.
 /// </summary>
 internal sealed record FsFile(FileId Id, string Path, DirectoryId Parent, FileRecord? Record)
 {
-    /// <summary>Filesystems that are to delete it.</summary>
+    /// <summary>The filesystems that still have to delete their copy of the file.</summary>
     public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
-    /// <summary>Its name, or its number where nobody knows one.</summary>
+    /// <summary>The file's name, or its id if the name is unknown.</summary>
     public string Name => Path[(Path.LastIndexOf('/') + 1)..];
 }
 
 /// <summary>
-/// What goes through the files of a filesystem by the rows of the index, some hundred for each request, in the order of
-/// their numbers. The client asks on behind the last one: so rows may come and go meanwhile.
+/// The base class of commands that iterate over a filesystem's files in the index, in id order and one batch per
+/// request. The client resumes after the last id, so rows may be added or removed meanwhile.
 /// </summary>
 internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
-    /// <summary>Rows in one reading, and files in one report.</summary>
+    /// <summary>The number of rows per page, and the max number of files per report.</summary>
     private const int PageSize = 1000,
         FilesOfReport = 300;
 
-    /// <summary>A file that is renamed during each of these lookups is taken for a ghost.</summary>
+    /// <summary>The max lookups per file. A file renamed during all of them is treated as a ghost entry.</summary>
     private const int MaxLookups = 3;
 
     private readonly Dictionary<DirectoryId, EosPath> _paths = [];
@@ -66,10 +65,10 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         return new Report(Op, [.. Records], [.. Lines], next);
     }
 
-    /// <summary>What is done and told of some of the files.</summary>
+    /// <summary>Processes one batch of files and adds the results to the report.</summary>
     protected abstract Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast);
 
-    /// <summary>Replicas that wait to be deleted.</summary>
+    /// <summary>Counts the replicas that are waiting for deletion.</summary>
     protected async Task<ulong> CountUnlinkedAsync()
     {
         var after = default(ReadOnlyMemory<byte>);
@@ -84,7 +83,7 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         }
     }
 
-    /// <summary>Returns the directory that the index names for a file, or null if the file has no row here.</summary>
+    /// <summary>Returns a file's directory from the index, or null if this filesystem has no row for it.</summary>
     protected async Task<DirectoryId?> ReadRowAsync(FileId file) =>
         await Context.ReadRowsAsync(NamespaceIndex.Replicas, NamespaceIndex.Key(fs, file), default, 1)
             is { Rows: [var row] }
@@ -92,8 +91,8 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
             : null;
 
     /// <summary>
-    /// A file can be drained, renamed or removed after its row was read, so it is a ghost only if the row outlasts the
-    /// lookup. Returns null if the file has left the filesystem.
+    /// Looks up a file; returns null if it has left the filesystem. A file can be drained, renamed or removed after its
+    /// row was read, so it is a ghost entry only if the row still exists after the lookup.
     /// </summary>
     private async Task<FsFile?> ResolveAsync(FileId id, DirectoryId directory)
     {

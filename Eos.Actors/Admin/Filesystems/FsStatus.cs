@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`fs status`: everything that is known of a filesystem, sorted by EOS's names.</summary>
+/// <summary>Implements <c>fs status</c>, which lists all values of a filesystem, sorted by their EOS names.</summary>
 internal static class FsStatus
 {
     public static AdminVerdict Describe(AdminFacts f)

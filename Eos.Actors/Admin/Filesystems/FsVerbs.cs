@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`fs add|config|boot|rm|mv`: which filesystems there are, and where they belong.</summary>
+/// <summary>Implements <c>fs add|config|boot|rm|mv</c>, which register, configure and group filesystems.</summary>
 internal static class FsVerbs
 {
     public static readonly AdminVerb[] All =
@@ -34,8 +34,8 @@ internal static class FsVerbs
     public const uint MaxFilesystems = 65534;
 
     /// <summary>
-    /// `fs add [-m id] uuid host[:port] mount [space|group] [status]`. A number belongs to its uuid for ever.
-    /// `fs add node path` is for the node.
+    /// Handles <c>fs add [-m id] uuid host[:port] mount [space|group] [status]</c>. An fsid is bound to its uuid
+    /// permanently. The form <c>fs add node path</c> is forwarded to the node.
     /// </summary>
     private static AdminVerdict Add(AdminFacts f)
     {
@@ -78,7 +78,7 @@ internal static class FsVerbs
         );
     }
 
-    /// <summary>The number that the uuid has had, else the wanted one, else the first free one.</summary>
+    /// <summary>Returns the uuid's previous fsid, else the requested one, else the first free one.</summary>
     private static (FsId Id, Refusal? Refusal) NumberFor(AdminFacts f, string uuid)
     {
         var configured = f.View.Configuration.Filesystems;
@@ -121,7 +121,7 @@ internal static class FsVerbs
             ? Run(facts => new FsFilesOperation(f.Request, fs.Report.Identity.Id, report, f.Who, facts))
             : Unknown(f);
 
-    /// <summary>Also of a filesystem that is not there any more, by its number.</summary>
+    /// <summary>Handles <c>fs dropdeletion</c>, which also accepts the id of a removed filesystem.</summary>
     private static AdminVerdict DropDeletions(AdminFacts f)
     {
         var known = Find(f)?.Report.Identity.Id;
@@ -166,7 +166,7 @@ internal static class FsVerbs
         return Run(facts => new FsBootOperation(f.Request, [.. all.Select(h => h.Report.Identity)], f.Who, facts));
     }
 
-    /// <summary>The number stays the uuid's, so that `fs add` gives it back.</summary>
+    /// <summary>Unregisters a filesystem. Its id stays bound to the uuid, so <c>fs add</c> restores it.</summary>
     private static AdminVerdict Remove(AdminFacts f)
     {
         if (Find(f) is not { } fs)
@@ -178,7 +178,7 @@ internal static class FsVerbs
                 $"filesystem {identity.Id} is not set to empty: 'fs config {identity.Id} configstatus=empty' comes "
                     + "first"
             );
-        // a dead disk has reported its files for the last time
+        // A dead disk no longer updates its file count, so a finished drain overrides the count.
         if (fs.Report.Usage.Replicas > 0 && DrainStatus.Of(fs.Configured).State != DrainStatus.Drained)
             return Refuse(Errno.Invalid, $"filesystem {identity.Id} has {fs.Report.Usage.Replicas} files");
         return Change(
@@ -188,8 +188,8 @@ internal static class FsVerbs
     }
 
     /// <summary>
-    /// A filesystem, all of a group, or all of a space; to a group or a space. One after the other, so that each sees
-    /// where the others went.
+    /// Moves a filesystem, or all of a group or space, to a group or space. They are placed one by one, so that each
+    /// choice accounts for the earlier ones.
     /// </summary>
     private static AdminVerdict Move(AdminFacts f)
     {
@@ -244,8 +244,8 @@ internal static class FsVerbs
     }
 
     /// <summary>
-    /// What the space gives to a filesystem that comes into it; what is changed for the space later goes to none of
-    /// them.
+    /// Copies a space's defaults to a filesystem that joins it. Later changes to the defaults do not affect the
+    /// filesystem.
     /// </summary>
     private static Revision OfSpace(AdminFacts f, FsId id, string group) =>
         SpaceDefaults
@@ -254,7 +254,7 @@ internal static class FsVerbs
                 r.And(FsConfiguration.Section, FsConfiguration.KeyOf(id, v.Key), v.Value)
             );
 
-    /// <summary>By number, uuid, `host:port/path`, or EOS's queue path.</summary>
+    /// <summary>Finds a filesystem by id, uuid, <c>host:port/path</c> or EOS queue path.</summary>
     internal static ViewState.Heard? Find(AdminFacts f, int index = 0)
     {
         var arg = f.Word(index);

@@ -6,7 +6,7 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>`group set|rm`.</summary>
+/// <summary>Implements <c>group set|rm</c>.</summary>
 internal static class GroupVerbs
 {
     public static readonly AdminVerb[] All =
@@ -26,7 +26,7 @@ internal static class GroupVerbs
             : Refuse(Errno.Invalid, $"group set takes on, off or drain, not '{status}'");
     }
 
-    /// <summary>What a drain of the group has noted of its filesystems ends with it, or begins again.</summary>
+    /// <summary>Sets a group's status, and clears the group drain's progress on its filesystems.</summary>
     public static Revision WithStatus(AdminFacts f, string group, string status) =>
         f
             .View.Filesystems.Values.Where(fs => fs.Report.Identity.Group == group)

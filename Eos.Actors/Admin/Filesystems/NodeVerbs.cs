@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`node set|rm|config|status|txgw|proxygroup…`.</summary>
+/// <summary>Implements <c>node set|rm|config|status|txgw|proxygroup…</c>.</summary>
 internal static class NodeVerbs
 {
     public static readonly AdminVerb[] All =
@@ -49,7 +49,7 @@ internal static class NodeVerbs
             : Unknown(name);
     }
 
-    /// <summary>A filesystem's key goes to all filesystems of the node, any other to the node.</summary>
+    /// <summary>Sets a filesystem key on all filesystems of the node, or any other key on the node.</summary>
     private static AdminVerdict Configure(AdminFacts f)
     {
         var name = NameOf(f);
@@ -72,9 +72,7 @@ internal static class NodeVerbs
         );
     }
 
-    /// <summary>
-    /// Whether the node may be a gateway of transfers; it is stored as EOS has it, and nothing transfers that way here.
-    /// </summary>
+    /// <summary>Stores whether the node is a transfer gateway. The EOS setting is kept, but has no effect.</summary>
     private static AdminVerdict Gateway(AdminFacts f)
     {
         var name = NameOf(f);
@@ -86,7 +84,7 @@ internal static class NodeVerbs
             : Refuse(Errno.Invalid, $"node txgw takes on or off, not '{status}'");
     }
 
-    /// <summary>The node's list of proxy groups, as EOS keeps it: names with commas between, sorted.</summary>
+    /// <summary>Updates the node's proxy groups, stored as in EOS: a sorted, comma-separated list.</summary>
     private static AdminVerdict Proxies(
         AdminFacts f,
         Func<ImmutableSortedSet<string>, string, ImmutableSortedSet<string>> change
@@ -142,7 +140,9 @@ internal static class NodeVerbs
         );
     }
 
-    /// <summary>`/eos/host:port/fst` is EOS's name of the queue of `host:port`.</summary>
+    /// <summary>
+    /// Returns the node argument, converting the EOS queue name <c>/eos/host:port/fst</c> to <c>host:port</c>.
+    /// </summary>
     private static string NameOf(AdminFacts f) => NameOf(f.Word(0));
 
     private static string NameOf(string name)

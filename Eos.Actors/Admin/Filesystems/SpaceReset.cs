@@ -4,8 +4,8 @@ using static Eos.Admin.AdminVerdict;
 namespace Eos.Admin;
 
 /// <summary>
-/// `space reset SPACE [--ns… --mapping]`: every node forgets what it remembers. Names and numbers are the instance's,
-/// not a space's: so the space says only who asks.
+/// Implements <c>space reset SPACE [--ns… --mapping]</c>, which clears the caches of every node. The caches are
+/// instance-wide, so the space is only checked to exist.
 /// </summary>
 internal static class SpaceReset
 {

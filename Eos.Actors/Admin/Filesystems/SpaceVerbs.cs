@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`space …`: spaces, what is configured for them, and through them for their filesystems and nodes.</summary>
+/// <summary>Implements <c>space</c>, which configures spaces and their filesystems and nodes.</summary>
 internal static class SpaceVerbs
 {
     public static readonly AdminVerb[] All =
@@ -60,7 +60,7 @@ internal static class SpaceVerbs
         );
     }
 
-    /// <summary>With all groups that it has, and when it is turned on with their nodes.</summary>
+    /// <summary>Turns a space and its groups on or off. Turning it on also turns on its nodes.</summary>
     private static AdminVerdict Set(AdminFacts f)
     {
         var name = f.Word(0);
@@ -119,7 +119,7 @@ internal static class SpaceVerbs
         );
     }
 
-    /// <summary>`space config SPACE KEY=VALUE` and `space config rm SPACE KEY`.</summary>
+    /// <summary>Handles <c>space config SPACE KEY=VALUE</c> and <c>space config rm SPACE KEY</c>.</summary>
     private static AdminVerdict Configure(AdminFacts f)
     {
         if (f.Word(0) == "rm")
@@ -159,7 +159,7 @@ internal static class SpaceVerbs
         );
     }
 
-    /// <summary>Whether the space takes new files as it will be, if that is changed.</summary>
+    /// <summary>Returns a warning if the space could not place new files with the new setting, or else "".</summary>
     private static string WarningOf(AdminFacts f, string name, string key, string value)
     {
         var places = key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal)
@@ -200,8 +200,8 @@ internal static class SpaceVerbs
     }
 
     /// <summary>
-    /// An attribute as it is stored: rules with numbers, like those of directories. EINVAL: a directory could not have
-    /// it.
+    /// Converts an attribute to its stored form, with numeric ids in ACLs. Fails with EINVAL if it is not valid for a
+    /// directory.
     /// </summary>
     private static (string Stored, Refusal? Refusal) Attribute(AdminFacts f, string key, string value)
     {
@@ -293,7 +293,7 @@ internal static class SpaceVerbs
     private static List<string> Nodes(AdminFacts f, string space) =>
         [.. Members(f, space).Select(h => h.Report.Identity.Node).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>It is configured or has filesystems; the default one is always there.</summary>
+    /// <summary>Checks whether a space is configured or has filesystems. The default space always exists.</summary>
     internal static bool Exists(AdminFacts f, string name) =>
         name == LayoutPolicy.DefaultSpace
         || f.View.Configuration.Spaces.ContainsKey(name)

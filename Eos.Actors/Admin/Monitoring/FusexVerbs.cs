@@ -7,7 +7,7 @@ using static Eos.Mounts.KeeperProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`fusex`: the mounts of the instance, and their leases.</summary>
+/// <summary>Implements <c>fusex</c>, which manages the FUSE mounts of the instance and their leases.</summary>
 internal static class FusexVerbs
 {
     private const int LongestReason = 1000;
@@ -26,7 +26,10 @@ internal static class FusexVerbs
 
     private delegate AdminVerdict Answer(AdminFacts facts, List<(string Node, Row Row)> mounts, ulong leftOut);
 
-    /// <summary>A mount that has changed its node is known to two for a while: the later one counts.</summary>
+    /// <summary>
+    /// Sends a command to all nodes. A mount that has switched nodes is briefly listed by both; the more recent entry
+    /// is used.
+    /// </summary>
     private static AdminVerdict Ask(AdminFacts f, Deed deed, Answer answer)
     {
         var isOfAll = f.Word(0).Length == 0 && deed is Deed.List or Deed.ListLeases;

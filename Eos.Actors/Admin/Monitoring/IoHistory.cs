@@ -5,7 +5,9 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`io history`: the load of all nodes over the last hour, or with `day` the last day, as rates.</summary>
+/// <summary>
+/// Implements <c>io history</c>: the total I/O rates of the last hour, or with <c>day</c> of the last day.
+/// </summary>
 internal static class IoHistory
 {
     public static AdminVerdict Show(AdminFacts f)
@@ -26,7 +28,7 @@ internal static class IoHistory
         });
     }
 
-    /// <param name="seconds">Of the last bin only those that have begun.</param>
+    /// <param name="seconds">The length of the bin; for the last bin, only the elapsed part.</param>
     private static AdminRecord RecordOf(long start, Load load, double seconds) =>
         AdminRecord
             .Empty.Add("time", (ulong)start)

@@ -8,7 +8,7 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`io stat`: what the nodes have counted, added up.</summary>
+/// <summary>Implements <c>io stat</c>, which sums the I/O counters of all nodes.</summary>
 internal static class IoStatistics
 {
     private const int Ranks = 10;
@@ -83,11 +83,11 @@ internal static class IoStatistics
                     .Aggregate(record, (all, pair) => all.Add(pair.Key, pair.Value));
     }
 
-    /// <summary>Asks all nodes.</summary>
+    /// <summary>Sends a query to all nodes and evaluates the responses, sorted by node.</summary>
     public static AdminVerdict Survey(Ask ask, Func<IEnumerable<Answer>, AdminVerdict> decide) =>
         AskNodes(Name, ask, answers => decide(answers.OfType<Answer>().OrderBy(a => a.Node, StringComparer.Ordinal)));
 
-    /// <summary>The values of all nodes by their first key.</summary>
+    /// <summary>Sums the rows of all nodes, grouped by their first key.</summary>
     public static SortedDictionary<string, ulong[]> Sum(IEnumerable<Answer> answers)
     {
         var sums = new SortedDictionary<string, ulong[]>(StringComparer.Ordinal);
@@ -98,7 +98,7 @@ internal static class IoStatistics
         return sums;
     }
 
-    /// <summary>Of a user or group its name, unless numbers are asked for.</summary>
+    /// <summary>Returns the name for a uid or gid, unless <c>-n</c> requests numeric ids.</summary>
     public static string NameOf(AdminFacts f, string kind, string id) =>
         f.Has("n") || !uint.TryParse(id, CultureInfo.InvariantCulture, out var number) ? id
         : kind == TrafficKey.User ? f.Users.User(number)
@@ -110,7 +110,7 @@ internal static class IoStatistics
         : uint.TryParse(f.Option(option), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds
         : null;
 
-    /// <summary>Who has the highest totals: users, then groups.</summary>
+    /// <summary>Lists the users, then the groups, with the highest totals.</summary>
     private static AdminVerdict Rank(AdminFacts f, string kind, ImmutableArray<AdminRecord> before) =>
         Survey(new Ask(Subject.Counts, kind), answers =>
         {

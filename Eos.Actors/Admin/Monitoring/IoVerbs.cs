@@ -10,7 +10,7 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`io`: what clients read and write.</summary>
+/// <summary>Implements <c>io</c>, which monitors client reads and writes.</summary>
 internal static class IoVerbs
 {
     private const int DefaultRanks = 10;
@@ -86,7 +86,7 @@ internal static class IoVerbs
             )
         );
 
-    /// <summary>Without a choice, both rankings.</summary>
+    /// <summary>Ranks paths by number of reads (<c>-n</c>), by bytes (<c>-b</c>), or by default both.</summary>
     private static AdminVerdict Popular(AdminFacts f)
     {
         var max = f.Has("a")

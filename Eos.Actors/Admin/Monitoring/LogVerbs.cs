@@ -8,7 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`debug` and `rtlog`: how much the nodes log, and what they logged last.</summary>
+/// <summary>
+/// Implements <c>debug</c>, which manages log levels, and <c>rtlog</c>, which shows recent log lines.
+/// </summary>
 internal static class LogVerbs
 {
     private const string DefaultSeconds = "3600";
@@ -44,7 +46,7 @@ internal static class LogVerbs
             );
         });
 
-    /// <summary>`rtlog queue|*|. [seconds [level [word]]]`.</summary>
+    /// <summary>Handles <c>rtlog queue|*|. [seconds [level [word]]]</c>.</summary>
     private static AdminVerdict Read(AdminFacts f)
     {
         var age = f.Word(1).Length > 0 ? f.Word(1) : DefaultSeconds;

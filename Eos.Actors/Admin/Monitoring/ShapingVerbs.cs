@@ -9,13 +9,13 @@ using static Eos.Traffic.TrafficProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`io shaping`: rates of users, groups and applications, and their limits and reservations.</summary>
+/// <summary>Implements <c>io shaping</c>: rates, limits and reservations of users, groups and applications.</summary>
 internal static class ShapingVerbs
 {
     private const string Noun = "io";
     private const uint LongestWindow = 300;
 
-    /// <summary>Bytes a second. With less, one block would take longer than a connection may be silent.</summary>
+    /// <summary>The min limit, in bytes per second. Below it, a connection would time out during one block.</summary>
     private const ulong LeastLimit = 20_000;
 
     private static readonly (string Option, string Kind)[] Kinds =
@@ -87,7 +87,7 @@ internal static class ShapingVerbs
             _ => "each node measures and plans once a second",
         };
 
-    /// <returns>What is stored, null for a wrong value; and what a value must be.</returns>
+    /// <summary>Returns the value to store (null if invalid) and a description of the valid values.</summary>
     private static (string? Value, string Wanted) ParseSetting(string option, string given) =>
         option switch
         {
@@ -118,7 +118,7 @@ internal static class ShapingVerbs
             .DefaultIfEmpty(TrafficKey.App);
         return Collect([.. kinds], []);
 
-        // the present second is not over
+        // Skip the current second, which is incomplete.
         AdminVerdict Collect(string[] left, AdminRecord[] records) =>
             left is [var kind, .. var rest]
                 ? IoStatistics.Survey(new Ask(Subject.Interval, kind, seconds, Ago: 1), answers =>
@@ -203,7 +203,7 @@ internal static class ShapingVerbs
             : decide(new TrafficKey(kind, name));
     }
 
-    /// <summary>What is not named stays as it is.</summary>
+    /// <summary>Updates a policy. Values that are not specified stay unchanged.</summary>
     private static AdminVerdict Set(AdminFacts f, TrafficKey key)
     {
         string[] options = ["limit-read", "limit-write", "reservation-read", "reservation-write"];

@@ -7,12 +7,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>What the group knows of the backups of one node: a row below <see cref="Prefix"/>.</summary>
-/// <param name="Node">Its name.</param>
-/// <param name="Folder">Of the last good backup; empty: there is none.</param>
-/// <param name="Made">When that was made, in seconds since 1970.</param>
-/// <param name="Trouble">Why the last attempt has failed; empty: it has not.</param>
-/// <param name="Interval">Seconds between the backups of the node's schedule; 0: it has none.</param>
+/// <summary>The backup status of one node, stored as a row under <see cref="Prefix"/>.</summary>
+/// <param name="Folder">The folder of the last successful backup, or empty if there is none.</param>
+/// <param name="Made">The time of that backup, in Unix seconds.</param>
+/// <param name="Trouble">The error of the last attempt, or empty if it succeeded.</param>
+/// <param name="Interval">The seconds between scheduled backups, or 0 if the node has no schedule.</param>
 internal sealed record BackupNote(string Node, string Folder, long Made, string Trouble, long Interval)
 {
     public const string Prefix = "backup/";
@@ -20,8 +19,8 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
     private const long MaxSecondsWithoutFirstBackup = 3600;
 
     /// <summary>
-    /// Above 0, the note is of the automatic backups on data disks: seconds from the last good one to the next. Until
-    /// there is one, <see cref="Made"/> is the time of the first attempt.
+    /// For automatic backups to data disks, the seconds from the last successful one to the next; otherwise 0. Until
+    /// one succeeds, <see cref="Made"/> is the time of the first attempt.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Gap { get; init; }
@@ -36,7 +35,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
     public static IEnumerable<HealthProblem> Problems(IReadOnlyCollection<BackupNote> notes, Instant now) =>
         ProblemsOfFolders([.. notes.Where(note => !note.IsOfDisks)], now).Concat(ProblemsOfDisks(notes, now));
 
-    /// <summary>The automatic backups are mentioned only when the instance has no recent backup of any kind.</summary>
+    /// <summary>Warns about automatic backups only if the instance has no recent backup of any kind.</summary>
     private static IEnumerable<HealthProblem> ProblemsOfDisks(IReadOnlyCollection<BackupNote> notes, Instant now)
     {
         var automatic = notes.Where(note => note is { IsOfDisks: true, Interval: > 0 }).ToList();
@@ -59,7 +58,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
         );
     }
 
-    /// <summary>The age of the newest good backup, and each failure. Nothing where no backup was ever tried.</summary>
+    /// <summary>Reports the age of the newest good backup and each failure, if any backup was attempted.</summary>
     private static IEnumerable<HealthProblem> ProblemsOfFolders(IReadOnlyCollection<BackupNote> notes, Instant now)
     {
         var newest = notes.Where(note => note.Folder.Length > 0).MaxBy(note => note.Made);

@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>How disks that are named by path come and go.</summary>
+/// <summary>Implements the commands that register and retire disks that are configured by path.</summary>
 internal static class DiskVerbs
 {
     public static readonly AdminVerb[] All =
@@ -20,7 +20,7 @@ internal static class DiskVerbs
         new("fs", "number", AdminRight.Root, f => Run(facts => new NumberOperation(f, facts))),
     ];
 
-    /// <summary>A drain at whose end the filesystem is removed. One that does not serve is not waited for.</summary>
+    /// <summary>Drains a filesystem and then removes it. The drain does not wait for an offline one.</summary>
     private static AdminVerdict Retire(AdminFacts f)
     {
         if (FsVerbs.Find(f) is not { } fs)
@@ -35,9 +35,9 @@ internal static class DiskVerbs
     }
 
     /// <summary>
-    /// `fs number UUID HOST:PORT PATH GROUP [-m ID]`, which nodes send for a disk that is new to them. With `-m` the
-    /// disk has a label, which must be one of this instance. With `--own` its store id says so, also if the store is
-    /// restored from before the disk was added. The answer is a record with `id`.
+    /// Implements <c>fs number UUID HOST:PORT PATH GROUP [-m ID]</c>, which a node sends to get the <c>id</c> of a disk
+    /// that is new to it. <c>-m</c> gives the disk's label, which must belong to this instance. <c>--own</c> means that
+    /// the disk's store id proves this, even if the metadata was restored from before the disk was added.
     /// </summary>
     private sealed class NumberOperation(AdminFacts asked, OperationFacts facts)
         : Operation(asked.Request.Head, asked.Who, facts)

@@ -7,12 +7,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Commands that one node carries out itself, because they concern its disks, its folders or its member of the group.
-/// A gateway asks its own node first, then all others.
+/// Messages for commands that one specific node must execute, because they concern its disks, folders or Raft member. A
+/// gateway asks its own node first, then all others.
 /// </summary>
 internal static class NodeAdminProtocol
 {
-    /// <summary>The actor's name below `/user`.</summary>
+    /// <summary>The actor's name under <c>/user</c>.</summary>
     public const string Name = "node-admin";
 
     public static IEnumerable<Manifest> Manifests =>
@@ -52,7 +52,7 @@ internal static class NodeAdminProtocol
             ),
         ];
 
-    /// <param name="IsFirst">The node is that of the gateway which was asked.</param>
+    /// <param name="IsFirst">Whether the receiver is the node whose gateway got the request.</param>
     public sealed record Order(
         string Noun,
         string Verb,
@@ -61,13 +61,13 @@ internal static class NodeAdminProtocol
         bool IsFirst
     )
     {
-        /// <summary>The n-th word, or nothing.</summary>
+        /// <summary>Returns the argument at the index, or an empty string if there is none.</summary>
         public string Argument(int index) => index < Words.Length ? Words[index] : "";
 
         public string Option(string name) => Options.GetValueOrDefault(name, "");
     }
 
-    /// <summary>Another node is meant.</summary>
+    /// <summary>The reply of a node that is not the target of the command.</summary>
     public sealed record NotMine(string Node) : INodeReply;
 
     public sealed record Answer(string Node, ImmutableArray<AdminRecord> Records, ImmutableArray<string> Lines)

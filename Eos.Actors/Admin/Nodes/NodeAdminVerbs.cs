@@ -5,7 +5,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`qdb`, `backup`, `node token|replace`: what is passed on by <see cref="NodeAdminProtocol"/>.</summary>
+/// <summary>
+/// Forwards <c>qdb</c>, <c>backup</c> and <c>node token|replace</c> through <see cref="NodeAdminProtocol"/>.
+/// </summary>
 internal static class NodeAdminVerbs
 {
     private const string NoLeader = "the leader of the metadata store has not answered",
@@ -29,14 +31,14 @@ internal static class NodeAdminVerbs
         ),
     ];
 
-    /// <param name="why">With <paramref name="text"/> the refusal when no node is the one that is meant.</param>
+    /// <summary>Forwards the command. Fails with <c>why</c> and <c>text</c> if no node accepts it.</summary>
     public static AdminVerdict PassOn(AdminFacts f, Errno why, string text) =>
         AdminVerdict.Run(facts => new PassOnOperation(f, new Refusal(why, text), facts));
 
     private sealed class PassOnOperation(AdminFacts asked, Refusal unanswered, OperationFacts facts)
         : Operation(asked.Request.Head, asked.Who, facts)
     {
-        /// <summary>Twice this is less than the default deadline of a request.</summary>
+        /// <summary>The timeout per attempt. Two attempts fit in the default request deadline.</summary>
         private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(9);
 
         protected override async Task<IFinal> RunAsync() =>

@@ -8,9 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `quota ls`: a row for everybody who has a limit or files in a quota node, and one for all together.
+/// Implements <c>quota ls</c>: a row per user or group with a limit or files in a quota node, plus totals.
 /// </summary>
-/// <param name="isPersonal">Only the caller's own rows, as `quota` without anything prints.</param>
+/// <param name="isPersonal">Whether to list only the caller's rows, as plain <c>quota</c> does.</param>
 internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, OperationFacts facts)
     : Operation(admin.Request.Head, admin.Who, facts)
 {
@@ -38,7 +38,9 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         return AdminOperation.Part(admin.Request, records.ToImmutable(), []);
     }
 
-    /// <summary>The deepest node at or above a path; with -q the path itself must be one.</summary>
+    /// <summary>
+    /// Finds the nearest quota node at or above a path. With <c>-q</c>, only the path itself matches.
+    /// </summary>
     private async Task<Result<List<(DirectoryId Node, string Path)>>> FindResponsibleAsync(string text)
     {
         var (path, refused) = await ParseAsync(text);
@@ -54,7 +56,7 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         return new List<(DirectoryId, string)> { (node, place.DeepestQuotaPath.ToString()) };
     }
 
-    /// <summary>By their rows in the index, so that none is looked for in the tree.</summary>
+    /// <summary>Finds all quota nodes through the index, without walking the tree.</summary>
     private async Task<Result<List<(DirectoryId Node, string Path)>>> FindAllAsync()
     {
         var nodes = new List<(DirectoryId Node, string Path)>();

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>One command to one directory, reported by lines.</summary>
+/// <summary>Sends a quota command to one directory and reports the result as text lines.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QuotaChangeOperation(
     Administer request,
@@ -30,8 +30,8 @@ public sealed class QuotaChangeOperation(
     }
 }
 
-/// <summary>Lets all directories of a tree count their entries again, the deepest first.</summary>
-/// <param name="depth">So many levels below the first; 0: all.</param>
+/// <summary>Recounts the entries of all directories in a tree, deepest first.</summary>
+/// <param name="depth">The number of levels below the top directory, or 0 for all.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecountOperation(
     Administer request,
@@ -63,7 +63,7 @@ public sealed class RecountOperation(
         return new Report(Op, [], []);
     }
 
-    /// <summary>Sub-directories of some directories, page by page.</summary>
+    /// <summary>Returns the subdirectories of the given directories, reading them page by page.</summary>
     private async Task<List<DirectoryId>> FindChildrenAsync(IEnumerable<DirectoryId> directories)
     {
         var found = new List<DirectoryId>();

@@ -5,8 +5,8 @@ using static Eos.Admin.AdminVerdict;
 namespace Eos.Admin;
 
 /// <summary>
-/// `quota ls|set|rm|rmnode`, and the part of `ns` that is about totals and quota. What is allowed is decided by the
-/// directory.
+/// Implements <c>quota ls|set|rm|rmnode</c> and the <c>ns</c> commands for tree totals and quota. The directory checks
+/// permissions.
 /// </summary>
 internal static class QuotaVerbs
 {
@@ -146,8 +146,7 @@ internal static class QuotaVerbs
                 : null;
 
     /// <summary>
-    /// The value of an option, nothing if it is not given; or the text that is no number. To take a limit away is to
-    /// set it to 0.
+    /// Parses a limit option. Returns its value (null if absent, 0 for a removal), or its text if it is not a number.
     /// </summary>
     private static (ulong? Value, string? Text) Limit(AdminFacts f, string option, bool isRemoval) =>
         !f.Has(option) ? (null, null)

@@ -9,26 +9,26 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Commands about some bins: finds out which, and whether the caller may.</summary>
+/// <summary>The base class of commands that select recycle bins and check the caller's access.</summary>
 internal abstract class RecycleBinsOperation(AdminFacts asked, RecycleSelection selection, OperationFacts facts)
     : RecycleOperation(asked.Request.Head, asked.Who, facts)
 {
     protected AdminFacts Asked => asked;
 
-    /// <summary>In a project's bin that is not open to the caller: what is there of its own is.</summary>
+    /// <summary>Whether the caller lacks access to the project bin, and so sees only its own items.</summary>
     private bool _isOwnOnly;
 
-    /// <summary>Whether a thing in the bins that were chosen is open to the caller.</summary>
+    /// <summary>Checks whether the caller may access an item in the selected bins.</summary>
     protected bool IsOpen(RecycleItem item) => !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
 
-    /// <summary>EPERM: the bin is not open to the caller, and has nothing of its own.</summary>
+    /// <summary>Returns EPERM if the caller has no access to the bin and owns nothing in it.</summary>
     protected Refused? RefuseStranger(bool hasFound) =>
         _isOwnOnly && !hasFound
             ? Refuse(Errno.NotPermitted, "the project's bin is not open to you, and nothing of yours is there")
             : null;
 
-    /// <summary>Which bins are meant.</summary>
-    /// <param name="intent">What is wanted of a project's bin as a whole; its rules decide.</param>
+    /// <summary>Returns a filter for the selected bins.</summary>
+    /// <param name="intent">The access to check against a project bin's permissions.</param>
     protected async Task<Result<Predicate<string>>> ChooseAsync(Intent intent)
     {
         var (bin, end) = await FindBinAsync();
@@ -42,7 +42,7 @@ internal abstract class RecycleBinsOperation(AdminFacts asked, RecycleSelection 
         return new Predicate<string>(name => selection.All || name == bin);
     }
 
-    /// <summary>The name of the bin: the caller's own, a given one, or a project's.</summary>
+    /// <summary>Returns the name of the bin: the caller's own, the specified one, or a project's.</summary>
     private async Task<Result<string>> FindBinAsync()
     {
         if (selection.Project.Length == 0)
@@ -59,7 +59,7 @@ internal abstract class RecycleBinsOperation(AdminFacts asked, RecycleSelection 
     }
 }
 
-/// <summary>`recycle`: how full it is.</summary>
+/// <summary>Implements <c>recycle</c>, which reports the usage of the recycle bin.</summary>
 internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(request.Head, who, facts)
 {
@@ -99,7 +99,7 @@ internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity
         (whole == 0 ? 0 : 100.0 * part / whole).ToString("0.00", CultureInfo.InvariantCulture);
 }
 
-/// <summary>`recycle ls`.</summary>
+/// <summary>Implements <c>recycle ls</c>.</summary>
 internal sealed class RecycleListOperation(
     AdminFacts asked,
     RecycleSelection selection,
@@ -130,7 +130,7 @@ internal sealed class RecycleListOperation(
         return AdminOperation.Part(Asked.Request, [.. listing.Items.Select(Record)], lines);
     }
 
-    /// <summary>The key is the tenth word.</summary>
+    /// <summary>Formats an item as a line whose tenth field is the restore key.</summary>
     private string Line(RecycleItem item)
     {
         var accounts = AccountTable.Of(Asked.Instance);
@@ -160,7 +160,7 @@ internal sealed class RecycleListOperation(
         DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("ddd MMM dd HH:mm:ss yyyy", CultureInfo.InvariantCulture);
 }
 
-/// <summary>`recycle purge`: what is in the bin is removed for good.</summary>
+/// <summary>Implements <c>recycle purge</c>, which permanently deletes items from a bin.</summary>
 internal sealed class RecyclePurgeOperation(
     AdminFacts asked,
     RecycleSelection selection,
@@ -199,8 +199,8 @@ internal sealed class RecyclePurgeOperation(
 }
 
 /// <summary>
-/// `recycle clean`, which the cleaner orders: removes what is older than the lifetime, with a ratio only while the bin
-/// is fuller than that. By `--count` it is only counted.
+/// Implements <c>recycle clean</c>, which the cleaner service runs to delete items older than the lifetime. If a keep
+/// ratio is set, it deletes only while usage exceeds it. <c>--count</c> only counts.
 /// </summary>
 internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts facts)
     : RecycleOperation(asked.Request.Head, asked.Who, facts)
@@ -243,8 +243,8 @@ internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts fac
 }
 
 /// <summary>
-/// `recycle project`: a directory gets a bin of its own, which its ACL opens. The client gives the attribute to what is
-/// below.
+/// Implements <c>recycle project</c>, which gives a directory its own bin, with access controlled by the bin's ACL. The
+/// client sets the attribute on the subtree.
 /// </summary>
 internal sealed class RecycleProjectOperation(AdminFacts asked, OperationFacts facts)
     : RecycleOperation(asked.Request.Head, asked.Who, facts)

@@ -8,12 +8,10 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>
-/// `recycle`: what is in the bin, how it is brought back, removed for good, and what the bin is told to do.
-/// </summary>
+/// <summary>Implements <c>recycle</c>, which lists, restores and purges deleted files and configures the bin.</summary>
 internal static class RecycleVerbs
 {
-    /// <summary>The names of settings, with what is said when one is changed.</summary>
+    /// <summary>The keys of the settings, each with the name used in the success message.</summary>
     private static readonly ImmutableArray<(string Key, string Says)> Settings =
     [
         ("lifetime", "lifetime"),
@@ -42,7 +40,7 @@ internal static class RecycleVerbs
         new("recycle", "clean", AdminRight.Root, f => Run(facts => new RecycleCleanOperation(f, facts))),
     ];
 
-    /// <summary>Which bins and which days are meant: one's own, all, or a project's.</summary>
+    /// <summary>Parses which bins (the caller's own, all, or a project's) and which dates a command selects.</summary>
     private static AdminVerdict Selected(
         AdminFacts f,
         Func<RecycleSelection, ImmutableArray<string>, AdminVerdict> decide
@@ -80,7 +78,7 @@ internal static class RecycleVerbs
         );
     }
 
-    /// <summary>The bin is its owner's, not that of the token's paths.</summary>
+    /// <summary>Rejects token callers, because a bin holds files from outside the token's paths.</summary>
     private static AdminVerdict NotByToken() => Refuse(Errno.AccessDenied, "a token does not open the recycle bin");
 
     private static AdminVerdict Restore(AdminFacts f)
@@ -130,8 +128,8 @@ internal static class RecycleVerbs
     }
 }
 
-/// <summary>Which bins a command is about.</summary>
-/// <param name="All">Everybody's.</param>
-/// <param name="Bin">The name of one; empty: another choice.</param>
-/// <param name="Project">A path whose project's bin is meant; empty: another choice.</param>
+/// <summary>The recycle bins that a command applies to.</summary>
+/// <param name="All">Whether all bins are selected.</param>
+/// <param name="Bin">The name of one bin, or empty.</param>
+/// <param name="Project">A path that selects its project's bin, or empty.</param>
 internal sealed record RecycleSelection(bool All, string Bin, string Project);

@@ -8,7 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`key rotate|retire|status`: changes the cluster key and the signing key while all nodes serve.</summary>
+/// <summary>
+/// Implements <c>key rotate|retire|status</c>, which replace the cluster and signing keys without downtime.
+/// </summary>
 internal static class KeyVerbs
 {
     public static readonly AdminVerb[] All =
@@ -47,7 +49,7 @@ internal static class KeyVerbs
         );
     }
 
-    /// <summary>The new key signs as soon as every running node accepts it. Others read it when they start.</summary>
+    /// <summary>Switches to the new signing key once all running nodes accept it. Others read it at startup.</summary>
     private static AdminVerdict Use(RosterState roster, KeyRotation rotation, CapabilityKeys signing)
     {
         var next = signing.Previous!;
@@ -91,7 +93,7 @@ internal static class KeyVerbs
         var retired = rotation with { Step = RotationStep.Retired, Secret = "" };
         var rows = RosterState.Write(retired, roster.SigningKeys! with { Previous = null });
 
-        // Who had the old keys could make join tokens and console sessions, and both lead to the new keys.
+        // The old keys could have been used to create join tokens and console sessions, and both expose the new keys.
         var change = joinTokens.Aggregate(RevisionOf(rows, "retire the old keys"), (all, row) => all.AndRow(row, null));
         return WaitForSigners(roster)
             ?? Begin(

@@ -2,7 +2,7 @@ using Eos.Roster;
 
 namespace Eos.Admin;
 
-/// <summary>What `eos health` says of nodes that are away, and of the members of the metadata store. Pure.</summary>
+/// <summary>Pure rules for the <c>eos health</c> warnings about offline nodes and metadata store members.</summary>
 internal static class MemberHealthRules
 {
     public static IEnumerable<HealthProblem> Problems(RosterState roster)
@@ -27,7 +27,7 @@ internal static class MemberHealthRules
             yield return Warning($"{info.Name} can't write to its data folder: {info.Problem}", "Check its disk.");
     }
 
-    /// <summary>How many more nodes may fail while the voters keep a majority, and a gateway runs.</summary>
+    /// <summary>Returns how many more nodes may fail while a voter majority and one gateway remain.</summary>
     public static int NodeTolerance(RosterState roster)
     {
         var voters = roster.Voters.Count;
@@ -35,7 +35,7 @@ internal static class MemberHealthRules
         return Math.Max(0, Math.Min(spare, roster.Gateways.Length - 1));
     }
 
-    /// <summary>The addresses of the voters that are offline, or whose disks or data are in trouble.</summary>
+    /// <summary>Returns the addresses of the voters that are offline or have disk or data errors.</summary>
     public static IEnumerable<string> UnreliableVoters(RosterState roster)
     {
         var troubled = roster.Running.Where(info => info.MemberTrouble.Length > 0).Select(info => info.Place);
@@ -45,7 +45,7 @@ internal static class MemberHealthRules
     public static string NameOf(RosterState roster, string place) =>
         roster.NodeInfos.FirstOrDefault(info => info.Place == place)?.Name ?? place;
 
-    /// <summary>A node that has got another address is known twice under its name.</summary>
+    /// <summary>Returns the node's name, or its address if an address change has left a duplicate name.</summary>
     private static string UniqueName(RosterState roster, NodeInfo info) =>
         roster.NodeInfos.Count(other => other.Name == info.Name) > 1 ? info.Place : info.Name;
 

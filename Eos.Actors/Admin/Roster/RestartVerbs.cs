@@ -9,10 +9,12 @@ using static Eos.Admin.RosterAnswers;
 
 namespace Eos.Admin;
 
-/// <summary>`node drain|resume|forget`: nodes that stop for a while, or for good.</summary>
+/// <summary>Implements <c>node drain|resume|forget</c>, for stopping nodes temporarily or permanently.</summary>
 internal static class RestartVerbs
 {
-    /// <summary>All gateways know of a drain after this time, and whom they sent before has begun.</summary>
+    /// <summary>
+    /// The time until all gateways have seen a drain and clients redirected before it have connected.
+    /// </summary>
     private static readonly TimeSpan Spreading = TimeSpan.FromSeconds(1);
 
     public static readonly AdminVerb[] All =
@@ -72,7 +74,10 @@ internal static class RestartVerbs
     private static string? SuccessorOf(RosterState roster, NodeInfo info) =>
         roster.Gateways.FirstOrDefault(place => place != info.Place && !roster.Drains.ContainsKey(place));
 
-    /// <summary>Transfers that begin later have no other place, and never end on a busy instance.</summary>
+    /// <summary>
+    /// Waits for transfers that began before the drain. Later ones can only use this node, and would keep a busy
+    /// instance waiting forever.
+    /// </summary>
     private static AdminVerdict? WaitForClients(ViewState view, RosterState roster, NodeInfo info, NodeDrain drain)
     {
         if (!roster.IsRunning(info))
@@ -103,7 +108,9 @@ internal static class RestartVerbs
             : resumed;
     }
 
-    /// <summary>No filesystem of the node has reported since its start. A disk that has failed does report.</summary>
+    /// <summary>
+    /// Checks whether none of the node's filesystems has reported since startup. Failed disks do report.
+    /// </summary>
     private static bool IsBooting(ViewState view, NodeInfo info) =>
         info.DataPlace.Length > 0
         && view.Reported.Values.Where(fs => fs.Report.Identity.Node == info.DataPlace).ToList() is { Count: > 0 } own

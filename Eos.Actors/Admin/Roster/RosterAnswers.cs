@@ -7,21 +7,22 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Answers of commands that take several steps. Each request takes one; the client asks again while it is told to wait.
+/// Builds the responses of multi-step commands. Each request performs one step, and the client repeats it while the
+/// response is "waiting".
 /// </summary>
 internal static class RosterAnswers
 {
-    /// <summary>The option of the requests that follow a <see cref="Begin"/>.</summary>
+    /// <summary>The option that marks the requests that follow a <see cref="Begin"/> response.</summary>
     public const string Continued = "continued";
 
     public static AdminVerdict Wait(string text) => AdminVerdict.Rows([AdminRecord.Empty.Add("waiting", text)]);
 
-    /// <summary>Makes a change, and waits for its effect.</summary>
+    /// <summary>Applies a change and asks the client to wait for its effect.</summary>
     public static AdminVerdict.Amend Begin(Revision change, string text) =>
         new AdminVerdict.Amend(change, AdminVerdict.Rows([AdminRecord.Empty.Add("waiting", text).Add("begun", "yes")]));
 
-    /// <summary>A change of rows of the roster.</summary>
-    /// <param name="note">What `eos config changelog` says of it.</param>
+    /// <summary>Creates a change of roster rows.</summary>
+    /// <param name="note">The text for <c>eos config changelog</c>.</param>
     public static Revision RevisionOf(ImmutableSortedDictionary<string, string?> rows, string note) =>
         Revision.None with
         {
@@ -29,8 +30,8 @@ internal static class RosterAnswers
             Note = note,
         };
 
-    /// <summary>Waits for the nodes that have not done something yet. Null: all running nodes have.</summary>
-    /// <param name="what">Completes "waiting for node2 to …".</param>
+    /// <summary>Waits for the nodes to complete a step. Returns null if all running nodes have.</summary>
+    /// <param name="what">The step, as the end of "waiting for node2 to …".</param>
     public static AdminVerdict? WaitForNodes(RosterState roster, Func<NodeInfo, bool> hasDone, string what)
     {
         var late = roster.Running.Where(info => !hasDone(info)).ToList();
@@ -43,7 +44,7 @@ internal static class RosterAnswers
         return awaited.Count == 0 ? null : Wait($"waiting for {string.Join(", ", awaited)} to {what}");
     }
 
-    /// <summary>EBUSY for nodes that are away, and would be shut out.</summary>
+    /// <summary>Returns EBUSY for offline nodes that the change would lock out.</summary>
     public static AdminVerdict RefuseFor(IEnumerable<NodeInfo> away, string why) =>
         AdminVerdict.Refuse(
             Errno.Busy,
@@ -59,7 +60,7 @@ internal static class RosterAnswers
         return roster.Drains.ContainsKey(info.Place) ? "drained" : "up";
     }
 
-    /// <summary>A line for people about one node, in columns with those about the others.</summary>
+    /// <summary>Formats a human-readable line for one node, aligned with those of the other nodes.</summary>
     public static string LineOf(RosterState roster, NodeInfo info, string text)
     {
         var name = info.Name.PadRight(roster.NodeInfos.Max(other => other.Name.Length));

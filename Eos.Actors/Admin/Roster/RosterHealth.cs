@@ -3,7 +3,9 @@ using Eos.Roster;
 
 namespace Eos.Admin;
 
-/// <summary>What `eos health` says of ports, folders, certificates, keys and drains of the nodes. Pure.</summary>
+/// <summary>
+/// Pure rules for the <c>eos health</c> warnings about node ports, folders, certificates, keys and drains.
+/// </summary>
 internal static class RosterHealth
 {
     private const int CertificateWarningDays = 14;

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`site ls|home`, and what `health` says of sites.</summary>
+/// <summary>Implements <c>site ls|home</c>, and the site summary of <c>health</c>.</summary>
 internal static class SiteVerbs
 {
     private const string Default = "auto";
@@ -20,7 +20,7 @@ internal static class SiteVerbs
         ),
     ];
 
-    /// <summary>No line for an instance with one site.</summary>
+    /// <summary>Returns the site summary for <c>eos health</c>, or no lines if there is only one site.</summary>
     public static IEnumerable<string> HealthLines(HealthReport report)
     {
         if (
@@ -44,7 +44,9 @@ internal static class SiteVerbs
         string Join(bool survived) => string.Join(" or ", isSurvived[survived]);
     }
 
-    /// <summary>All replicas of a file lie in one group, so each group needs a disk elsewhere.</summary>
+    /// <summary>
+    /// Checks whether every group has a disk at another site, since a file's replicas are all in one group.
+    /// </summary>
     private static bool KeepsGroupsWithout(string site, ViewState view) =>
         view
             .Spaces.Values.SelectMany(space => space.ByGroup.Values)

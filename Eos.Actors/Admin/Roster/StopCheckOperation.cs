@@ -6,8 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Refuses with EBUSY if a file with a redundant layout would be unreadable while a node is stopped. It checks all
-/// files that are known not to be healthy, and then the node's other files as long as its time lasts.
+/// Fails with EBUSY if stopping a node would make a file with a redundant layout unreadable. Checks all files known to
+/// be unhealthy, then the node's other files until a time limit.
 /// </summary>
 internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFacts facts)
     : Operation(head, RecycleBin.Keeper, facts)
@@ -22,7 +22,7 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
             .Select(fs => fs.Key)
             .ToList();
 
-        // No layout protects against the stop of the only node with disks.
+        // If only this node has disks, no layout can protect against stopping it.
         if (own.Count == 0 || own.Count == filesystems.Count)
             return new Done(Op);
 
@@ -41,7 +41,7 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
         return others is Refused ? others : new Done(Op);
     }
 
-    /// <returns><see cref="Unknown"/>: the time has run out.</returns>
+    /// <summary>Checks the files of the sources. Returns <see cref="Unknown"/> on timeout.</summary>
     private async Task<IFinal> CheckAsync(IEnumerable<FileSource> sources, TimeSpan timeout)
     {
         var deadline = Facts.Now + timeout;

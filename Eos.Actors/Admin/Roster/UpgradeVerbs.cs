@@ -6,7 +6,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`upgrade status|finish`: which versions run, and when the instance begins to store a new format.</summary>
+/// <summary>
+/// Implements <c>upgrade status|finish</c>, which show node versions and switch to a new storage format.
+/// </summary>
 internal static class UpgradeVerbs
 {
     public static readonly AdminVerb[] All =
@@ -56,7 +58,7 @@ internal static class UpgradeVerbs
             return WaitForNodes(roster, info => info.Format >= roster.Format, "mark its data folder")
                 ?? Say($"success: the instance has format {roster.Format}");
 
-        // A node that is away may come back with the earlier version, whatever its node info says.
+        // An offline node may return with the earlier version, regardless of its node info.
         if (roster.Away.Any())
             return RefuseFor(roster.Away, "all nodes must run, and one is away");
         if (roster.NodeInfos.Where(info => !info.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)

@@ -11,20 +11,21 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// One page of `ns salvage`: compares the records on all disks with the index, in the order of the files' numbers.
-/// Each difference is a record. The first line is the value of `after` for the next page, or empty; the others warn.
+/// Runs one page of <c>ns salvage</c>, which compares the replicas on all disks with the index in file id order. Each
+/// difference is a record. The first line is the <c>after</c> value for the next page, or empty; further lines are
+/// warnings.
 /// </summary>
 internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
     : ReplicaOperation(asked.Request.Head, asked.Who, facts)
 {
-    /// <summary>Files of a page, about; their paths must fit into a message.</summary>
+    /// <summary>The approximate number of files per page. Their paths must fit in one message.</summary>
     private const int PageFiles = 128;
     private const int Room = 40_000;
     private const uint RootOnly = 0x1c0;
 
     private HashSet<FsId> _online = [];
 
-    /// <summary>They do not serve, and may return with their bytes.</summary>
+    /// <summary>The filesystems that are offline but may return with their data.</summary>
     private HashSet<FsId> _away = [];
     private DirectoryId? _lostAndFound;
 
@@ -78,7 +79,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return await CompareAsync([.. files], named, found, last);
     }
 
-    /// <summary>An administrator has given it up. The time that it has been offline is no evidence.</summary>
+    /// <summary>Checks whether an administrator has declared a filesystem lost. Time offline is not enough.</summary>
     private bool IsGone(FsId fs) =>
         asked.Option("gone").Split(',').Contains(fs.ToString())
         || Facts.View().Configuration.Filesystems.GetValueOrDefault(fs)
@@ -129,7 +130,10 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return new Report(Op, [.. records], _away.Count == 0 ? [""] : ["", warning]);
     }
 
-    /// <summary>Bytes without a name. The index was read after the disks, so they are of no new file.</summary>
+    /// <summary>
+    /// Links data that has no name into lost+found. The index was read after the disks, so the data is not a new
+    /// file's.
+    /// </summary>
     private async Task<AdminRecord> NameAsync(FileId id, IEnumerable<(FsId Fs, ReplicaRecord Record)> found)
     {
         if (SalvageRules.FindVersion(found, Facts.Now) is not { } file)
@@ -150,7 +154,9 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return WithOutcome(record, reply);
     }
 
-    /// <summary>Null: the name has its bytes, or they may be on a filesystem that is away.</summary>
+    /// <summary>
+    /// Compares a file with the disks. Returns null if its data is present, or may be on an offline filesystem.
+    /// </summary>
     private async Task<AdminRecord?> CompareAsync(
         DirectoryId directory,
         FileEntry entry,
@@ -170,7 +176,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return isUsable ? await TakeAsync(directory, entry, other!) : await ExplainMissingAsync(directory, entry);
     }
 
-    /// <summary>What was committed a moment ago is not listed yet.</summary>
+    /// <summary>Checks the disks directly, because a file committed just now is missing from their listings.</summary>
     private async Task<bool> HasNewBytesAsync(DirectoryId directory, FileEntry entry)
     {
         var file = entry.File;
@@ -186,10 +192,12 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return looks.Count(look => !look.IsDone || look.Fault == CopyFault.None) >= file.Content.Layout.Needed;
     }
 
-    /// <summary>No disk has the bytes, but a tape may. Null: the file is tape-only, or has changed meanwhile.</summary>
+    /// <summary>
+    /// Handles a file that no disk has, but a tape may. Returns null if it is tape-only or has changed.
+    /// </summary>
     private async Task<AdminRecord?> ExplainMissingAsync(DirectoryId directory, FileEntry entry)
     {
-        // the entries of a page come without their attributes
+        // The entries of a page lack their attributes, so look the file up again.
         if (
             await AskAsync(Lookup(directory, entry.Name))
                 is not DirectoryProtocol.Found { Entry: FileEntry { File: var file }, Self: var parent }
@@ -229,7 +237,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
     private async Task<EosPath> PathOfAsync(DirectoryId directory, FileEntry entry) =>
         await AscendAsync(directory, new([entry.Name])) ?? EosPath.Root.Child(entry.Name);
 
-    /// <summary>Null: it is there.</summary>
+    /// <summary>Creates lost+found if needed. Returns an error message, or null on success.</summary>
     private async Task<string?> MakeFolderAsync()
     {
         if (_lostAndFound is not null)

@@ -6,12 +6,12 @@ using Eos.Workflows;
 
 namespace Eos.Admin;
 
-/// <summary>What the records on the disks say of one file. Pure.</summary>
+/// <summary>Pure rules that evaluate the replica records found on the disks for one file.</summary>
 internal static class SalvageRules
 {
     private const uint OwnerOnly = 0x180;
 
-    /// <summary>The newest version of which enough lies there to read it; null: there is none.</summary>
+    /// <summary>Returns the newest version that has enough copies to be read, or null if there is none.</summary>
     public static FileRecord? FindVersion(IEnumerable<(FsId Fs, ReplicaRecord Record)> found, Instant now) =>
         found
             .GroupBy(copy => copy.Record.Open)
@@ -20,13 +20,13 @@ internal static class SalvageRules
             .OrderByDescending(file => (file.Content.Generation, file.Content.Locations.Length))
             .FirstOrDefault();
 
-    /// <summary>Whether the file's own places have enough of its version to read it.</summary>
+    /// <summary>Checks whether the file's listed locations hold enough copies of its version to read it.</summary>
     public static bool HasBytes(FileRecord file, IEnumerable<(FsId Fs, ReplicaRecord Record)> found) =>
         (file.Content.Size == 0 && file.Content.Locations.IsEmpty)
         || CountInPlace(file, found) >= file.Content.Layout.Needed;
 
-    /// <summary>What a readable file should have instead: newer bytes, or copies that left an offline disk.</summary>
-    /// <returns>Null: it stays as it is.</returns>
+    /// <summary>Returns a better record for a readable file: newer data, or copies moved off an offline disk.</summary>
+    /// <returns>Null if the current record should stay.</returns>
     public static FileRecord? FindBetter(
         FileRecord file,
         IEnumerable<(FsId Fs, ReplicaRecord Record)> found,
@@ -42,7 +42,7 @@ internal static class SalvageRules
         return same?.Content.Locations.Length > CountInPlace(file, found) ? same : null;
     }
 
-    /// <summary>Whether a directory sends its new files to tape.</summary>
+    /// <summary>Checks whether a directory archives its new files to tape.</summary>
     public static bool Archives(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.Any(attribute =>
             attribute.Key.StartsWith(WorkflowNames.Prefix, StringComparison.Ordinal)
@@ -64,7 +64,7 @@ internal static class SalvageRules
             ? (record.Size, record.Checksum)
             : copies.Select(copy => copy.Record.OfFile).FirstOrDefault(known => known is not null);
 
-        // Stripes alone do not say how many zeros fill their last cells.
+        // Stripes alone do not record how many padding zeros their last cells contain.
         var content = whole is var (size, sum)
             ? new Content(size, sum, record.Layout, places)
             : new Content(

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`convert`: storing files in another layout, space or group.</summary>
+/// <summary>Implements <c>convert</c>, which rewrites files with another layout, space or group.</summary>
 internal static class ConvertVerbs
 {
     private const string Service = RunnerProtocol.Converter;
@@ -20,7 +20,7 @@ internal static class ConvertVerbs
         new("convert", "config", AdminRight.Root, Configure),
     ];
 
-    /// <summary>`convert file PATH [LAYOUT [SPACE [PLACEMENT [CHECKSUM]]]]`.</summary>
+    /// <summary>Handles <c>convert file PATH [LAYOUT [SPACE [PLACEMENT [CHECKSUM]]]]</c>.</summary>
     private static AdminVerdict Submit(AdminFacts f)
     {
         if (!ServiceKeys.IsOn(f.Instance, "converter.status"))

@@ -4,7 +4,9 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>`service release`, and what `eos health` says while automatic deletion is paused.</summary>
+/// <summary>
+/// Implements <c>service release</c>, and the <c>eos health</c> warnings while automatic deletion is paused.
+/// </summary>
 internal static class DeletionVerbs
 {
     public const string Section = "deletion";

@@ -6,7 +6,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`fsck …`. Its report is made of the pages of `health files` and `fsck strays`.</summary>
+/// <summary>
+/// Implements <c>fsck</c>. Its report is assembled from the pages of <c>health files</c> and <c>fsck strays</c>.
+/// </summary>
 internal static class FsckVerbs
 {
     public static readonly AdminVerb[] All =

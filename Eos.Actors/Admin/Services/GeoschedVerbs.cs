@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`geosched`: where filesystems stand, and which places get no new files.</summary>
+/// <summary>Implements <c>geosched</c>, which shows filesystem geotags and disables placement by geotag.</summary>
 internal static class GeoschedVerbs
 {
     public static readonly AdminVerb[] All =
@@ -37,7 +37,7 @@ internal static class GeoschedVerbs
         );
     }
 
-    /// <summary>`geosched disabled add|rm|show GEOTAG OPTYPE GROUP`.</summary>
+    /// <summary>Handles <c>geosched disabled add|rm|show GEOTAG OPTYPE GROUP</c>.</summary>
     private static AdminVerdict Disable(AdminFacts f)
     {
         if (f.Word(0) == "show")

@@ -8,7 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`space groupbalancer status SPACE` and `space groupdrainer status|reset SPACE`.</summary>
+/// <summary>
+/// Implements <c>space groupbalancer status SPACE</c> and <c>space groupdrainer status|reset SPACE</c>.
+/// </summary>
 internal static class GroupServiceVerbs
 {
     public static readonly AdminVerb[] All =
@@ -89,7 +91,7 @@ internal static class GroupServiceVerbs
             );
         });
 
-    /// <summary>The drains of the space's groups begin again, also those that have failed.</summary>
+    /// <summary>Restarts the unfinished group drains of a space, including those that failed.</summary>
     private static AdminVerdict Reset(AdminFacts f)
     {
         var groups = Members(f)

@@ -8,13 +8,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>How files are counted for `eos health`, and what the health service has not counted yet.</summary>
+/// <summary>Counts files for <c>eos health</c>, including damage that the health service has not counted yet.</summary>
 internal static class HealthCounts
 {
-    /// <summary>The source of the health service that counts all files by their <see cref="FaultTolerance"/>.</summary>
+    /// <summary>The name of the health service's scan that counts all files by <see cref="FaultTolerance"/>.</summary>
     public const string Census = "census";
 
-    /// <summary>The counts that an item of a source adds to: none for a healthy file.</summary>
+    /// <summary>Returns the keys of the counters that a file increments; none for a healthy file.</summary>
     public static string[] KeysOf(FileSource source, SourceItem item, Places places) =>
         DegradedFiles.Judge(source, item, places) is { } health
             ?
@@ -24,7 +24,7 @@ internal static class HealthCounts
             ]
             : [];
 
-    /// <summary>The keys that the last census has counted, and those of the one that is under way.</summary>
+    /// <summary>Returns the counter keys of the last census and of the one in progress.</summary>
     public static async Task<IEnumerable<string>> ReadCensusAsync(IOperationContext context)
     {
         var key = ServiceRows.Key(HealthReport.Service, Census);
@@ -34,7 +34,7 @@ internal static class HealthCounts
         return pass.LastCounts.Keys.Concat(pass.Counts.Keys);
     }
 
-    /// <summary>Counts the first page of each index of unhealthy files now; the service lags.</summary>
+    /// <summary>Counts the first page of each index of unhealthy files, because the service's counts lag.</summary>
     public static async Task<ImmutableSortedDictionary<string, long>> CountNowAsync(
         IOperationContext context,
         Head head,
@@ -51,13 +51,15 @@ internal static class HealthCounts
         return keys.CountBy(key => key).ToImmutableSortedDictionary(count => count.Key, count => (long)count.Value);
     }
 
-    /// <summary>The copies that filesystems report as missing or damaged.</summary>
+    /// <summary>Returns the copies that filesystems report as missing or damaged.</summary>
     public static IEnumerable<(FsId Fs, FileId File)> ReportedCopies(ViewState view) =>
         view
             .Unusual.Select(fs => fs.Report)
             .SelectMany(report => report.Missing.Concat(report.Broken).Select(file => (report.Identity.Id, file)));
 
-    /// <summary>Filesystems that report bad copies of existing files, which the master has not examined yet.</summary>
+    /// <summary>
+    /// Finds the filesystems that report bad copies of existing files, not yet examined by the master.
+    /// </summary>
     public static async Task<List<FsId>> FindUnexaminedAsync(IOperationContext context, ViewState view)
     {
         var reported = ReportedCopies(view).ToList();

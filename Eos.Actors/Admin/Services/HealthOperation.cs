@@ -8,16 +8,16 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Answers with a <see cref="HealthReport"/>, for `eos health`, the console and `/metrics`.</summary>
+/// <summary>Builds the <see cref="HealthReport"/> for <c>eos health</c>, the console and <c>/metrics</c>.</summary>
 internal sealed class HealthOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
 {
     private readonly Head _head = head;
 
-    /// <summary>Filesystems that do not serve, also those that only the master's rows know.</summary>
+    /// <summary>Returns the unavailable filesystems, including those that only the master has recorded.</summary>
     public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places) =>
         (await StoredFilesystems.ReadAsync(context, places)).AbsentIn(places);
 
-    /// <summary>Of an earlier report; null: they are read.</summary>
+    /// <summary>The stored filesystems of an earlier report, for reuse. If null, they are read.</summary>
     public StoredFilesystems? Stored { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -54,7 +54,8 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
     }
 
     /// <summary>
-    /// Without indexes, only the configuration knows a filesystem that has not reported since the start.
+    /// Counts files by walking the namespace, for instances without indexes. Filesystems that have not reported since
+    /// startup come from the configuration.
     /// </summary>
     private async Task<HealthReport> CountByWalkAsync(HealthReport report, Places places)
     {
@@ -117,7 +118,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }
 
-    /// <summary>Before the answer is OK, looks for damage that is known but not counted yet.</summary>
+    /// <summary>Checks for damage that is known but not counted yet, before the report is returned as OK.</summary>
     private async Task<HealthReport> ConfirmAsync(HealthReport report, ViewState view)
     {
         var unexamined = await HealthCounts.FindUnexaminedAsync(Context, view);
@@ -136,7 +137,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var worstCase = await WorstCaseTolerance.ReadAsync(Context, report, census);
         var files = FaultTolerance.Lowest(report.Counts.Keys.Append(worstCase.Key))!.Value;
 
-        // Without a roster, the metadata are stored by one node.
+        // Without a roster, a single node stores the metadata.
         var nodes = report.Roster is { } roster ? MemberHealthRules.NodeTolerance(roster) : 0;
         return files with { Nodes = Math.Min(files.Nodes, nodes) };
     }

@@ -13,68 +13,68 @@ internal enum HealthLevel
 {
     Ok = 0,
 
-    /// <summary>All files can be read, and something needs a look.</summary>
+    /// <summary>All files are readable, but something needs attention.</summary>
     Warning = 1,
 
     /// <summary>Files can't be read or written.</summary>
     Fail = 2,
 }
 
-/// <summary>One thing that is wrong.</summary>
-/// <param name="Section">`files`, `nodes`, `drain`, `placement`, `deletion` or `backup`.</param>
+/// <summary>One problem in a health report.</summary>
+/// <param name="Section">
+/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c> or <c>backup</c>.
+/// </param>
 internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice)
 {
-    /// <summary>It is normal for a moment after a node has started.</summary>
+    /// <summary>Whether the problem is expected for a short time after a node starts.</summary>
     public bool IsTransient { get; init; }
 }
 
-/// <summary>What is wrong with the instance, and what to do. Never leaves the process.</summary>
+/// <summary>The instance's problems, with advice for each. Never sent to another process.</summary>
 internal sealed record HealthReport(
     OpId Op,
     ImmutableArray<ServiceStatus> Services,
     ImmutableArray<HealthProblem> Problems
 ) : IFinal, INoSerializationVerificationNeeded
 {
-    /// <summary>The service that counts the files.</summary>
+    /// <summary>The name of the service that counts the files.</summary>
     public const string Service = "health";
 
-    /// <summary>The filesystems as they were judged.</summary>
+    /// <summary>The filesystem states that the report is based on.</summary>
     public Places? Places { get; init; }
 
-    /// <summary>Those that do not serve.</summary>
+    /// <summary>The filesystems that are unavailable.</summary>
     public ImmutableArray<FsId> Absent { get; init; } = [];
 
     public StoredFilesystems? Stored { get; init; }
 
-    /// <summary>Null: the instance keeps none.</summary>
+    /// <summary>The node roster, or null if the instance has none.</summary>
     public RosterState? Roster { get; init; }
 
     public ImmutableArray<BackupNote> Backups { get; init; } = [];
 
     public ImmutableArray<MirrorView> Mirrors { get; init; } = [];
 
-    /// <summary>What is wrong with the notifications of buckets.</summary>
+    /// <summary>The problems with bucket notifications.</summary>
     public ImmutableArray<HealthProblem> OfNotifications { get; init; } = [];
 
-    /// <summary>Files that are not healthy, by the keys of <see cref="HealthCounts"/>.</summary>
+    /// <summary>The numbers of unhealthy files, by the keys of <see cref="HealthCounts"/>.</summary>
     public ImmutableSortedDictionary<string, long> Counts { get; init; } =
         ImmutableSortedDictionary<string, long>.Empty;
 
     /// <summary>Filesystems with bad copies that the master has not examined yet.</summary>
     public ImmutableArray<FsId> Unexamined { get; init; } = [];
 
-    /// <summary>
-    /// False: the instance has no Raft group, and so neither indexes nor the services that need them.
-    /// </summary>
+    /// <summary>Whether the instance has a Raft group, which the indexes and the repair service need.</summary>
     public bool HasRepair { get; init; } = true;
 
-    /// <summary>The counts are those of a walk that has not ended.</summary>
+    /// <summary>Whether the counts come from a namespace walk that is still in progress.</summary>
     public bool IsCounting { get; init; }
 
-    /// <summary>How many more failures leave all files readable and the instance serving.</summary>
+    /// <summary>The number of further failures that the instance survives with all files readable.</summary>
     public FaultTolerance Tolerance { get; init; }
 
-    /// <summary>Filesystems whose missing copies are not all counted. Without services, none are.</summary>
+    /// <summary>The filesystems whose missing copies are still being counted. Empty if no services run.</summary>
     public IEnumerable<FsId> Unchecked =>
         (Services.IsEmpty || Places is null ? [] : Places.View.Unusual)
             .Where(fs => fs.Report.Health.IsComparing)

@@ -7,14 +7,14 @@ using Eos.Views;
 
 namespace Eos.Admin;
 
-/// <summary>What `eos health` says. Each kind of problem takes one line, however many things have it. Pure.</summary>
+/// <summary>Pure rules that produce the problems of <c>eos health</c>, one line per kind of problem.</summary>
 internal static class HealthRules
 {
     private const int MaxNamed = 5;
 
     private const string NoRepair = "Bring the disks back: without a Raft group, nothing repairs files.";
 
-    /// <summary>Of a group's capacity.</summary>
+    /// <summary>The used fraction of a group's capacity at which it counts as nearly full.</summary>
     private const double NearlyFull = 0.95;
 
     public static readonly HealthProblem NoMaster = new(
@@ -27,7 +27,7 @@ internal static class HealthRules
         IsTransient = true,
     };
 
-    /// <param name="absent">The filesystems that do not serve.</param>
+    /// <param name="absent">The filesystems that are unavailable.</param>
     public static IEnumerable<HealthProblem> Problems(
         HealthReport report,
         Places places,
@@ -189,7 +189,9 @@ internal static class HealthRules
 
     private static string Files(long count) => count == 1 ? "1 file is" : $"{count} files are";
 
-    /// <summary>`filesystem 3 is`, `filesystems 1, 2, 3, 4, 5 and 7 more are`.</summary>
+    /// <summary>
+    /// Formats a subject and verb, such as <c>filesystem 3 is</c> or <c>filesystems 1, 2, 3, 4, 5 and 7 more are</c>.
+    /// </summary>
     public static string Named<T>(string kind, IEnumerable<T> things)
     {
         var all = things.ToList();

@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`health`: what is wrong, and which files suffer.</summary>
+/// <summary>Implements <c>health</c>, which reports problems and lists the affected files.</summary>
 internal static class HealthVerbs
 {
     public static readonly AdminVerb[] All =
@@ -47,13 +47,13 @@ internal static class HealthVerbs
     }
 
     /// <summary>
-    /// One page of the files that are not healthy, a record each. The one line is the value of `--after` for the next
-    /// page; the last page has none. With `--incomplete` only those that were written with too few copies.
+    /// Lists one page of unhealthy files. The only output line is the <c>--after</c> value for the next page, if any.
+    /// <c>--incomplete</c> lists only files that were written with too few copies.
     /// </summary>
     private sealed class DegradedListOperation(AdminFacts asked, OperationFacts facts)
         : Operation(asked.Request.Head, asked.Who, facts)
     {
-        /// <summary>Characters of paths in a page, so that it fits into a message.</summary>
+        /// <summary>The max number of characters per page, so that it fits in a message.</summary>
         private const int Room = 40_000;
 
         private readonly Dictionary<DirectoryId, EosPath?> _paths = [];

@@ -13,7 +13,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// `inspector`: what its last scan, or the one that runs, has counted. Sums are named `SECTION/ROW/KEY`.
+/// Implements <c>inspector</c>, which shows the counts of the last or current scan. Counters are named
+/// <c>SECTION/ROW/KEY</c>.
 /// </summary>
 internal static class InspectorVerbs
 {
@@ -61,7 +62,7 @@ internal static class InspectorVerbs
                 ),
             };
 
-        // without an option that names a part, all are shown
+        // If no option selects a section, all sections are shown.
         AdminRecord[] Shown(string part, params AdminRecord[] records) =>
             f.Has(part) || f.Has("all") || !f.Request.Options.Keys.Except(["current", "last", "space"]).Any()
                 ? records

@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Puts a job for one file into the queue of a service. EBUSY if the file has one there.</summary>
-/// <param name="describe">The text of the job for a file, or why there is none.</param>
+/// <summary>Queues a job for one file with a service. Fails with EBUSY if the file is already queued.</summary>
+/// <param name="describe">Returns the job's text for a file, or an error.</param>
 internal sealed class SubmitOperation(
     AdminFacts asked,
     string service,
@@ -46,7 +46,8 @@ internal sealed class SubmitOperation(
 }
 
 /// <summary>
-/// `service queue NAME [FXID]` lists the jobs that were asked of a service; `service clear NAME` removes them.
+/// Implements <c>service queue NAME [FXID]</c>, which lists a service's queued jobs, and <c>service clear NAME</c>,
+/// which removes them.
 /// </summary>
 internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFacts facts)
     : Operation(asked.Request.Head, asked.Who, facts)
@@ -64,7 +65,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
             prefix = ServiceRows.Key(service, new FileId(number), "");
         }
 
-        // a page ends with all jobs of its last file
+        // The jobs of one file are never split across pages.
         var from = asked.Request.From;
         var page = await Context.ReadRowsAsync(
             ServiceRows.Jobs,
@@ -95,7 +96,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         );
     }
 
-    /// <summary>The LRU service queues nothing: its walk converts files as it finds them.</summary>
+    /// <summary>Returns the LRU service's running conversions, which it does not queue.</summary>
     private async Task<IEnumerable<StoredJob>> ReadLruConversionsAsync() =>
         from status in await ServiceRows.ReadServicesAsync(Context) ?? []
         where status.Name == RunnerProtocol.Lru
@@ -104,7 +105,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         select new StoredJob(new FileId(note.File), "", note.Text, default, default);
 }
 
-/// <summary>`ns tracker clear`: services give up their running jobs.</summary>
+/// <summary>Implements <c>ns tracker clear</c>, which makes services abandon their running jobs.</summary>
 internal sealed class ReleaseOperation(AdminFacts asked, string[] services, OperationFacts facts)
     : Operation(asked.Request.Head, asked.Who, facts)
 {

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`service ls|status|config`: what runs by itself.</summary>
+/// <summary>Implements <c>service ls|status|config</c>, which manage the background services.</summary>
 internal static class ServiceVerbs
 {
     public static readonly AdminVerb[] All =
@@ -27,17 +27,17 @@ internal static class ServiceVerbs
         new("service", "release", AdminRight.Root, DeletionVerbs.Release),
     ];
 
-    /// <summary>Decides by what the master has last stored of its services.</summary>
+    /// <summary>Evaluates a command against the service statuses that the master last stored.</summary>
     public static AdminVerdict Read(AdminFacts f, Func<ImmutableArray<ServiceStatus>, AdminVerdict> decide) =>
         Run(facts => new StatusOperation(f, decide, facts));
 
-    /// <summary>The same of one service.</summary>
+    /// <summary>Evaluates a command against the stored status of one service.</summary>
     public static AdminVerdict Read(AdminFacts f, string service, Func<ServiceStatus, AdminVerdict> decide) =>
         Read(f, all =>
             decide(all.FirstOrDefault(status => status.Name == service) ?? new ServiceStatus(service, "off"))
         );
 
-    /// <param name="setting">`KEY=VALUE`.</param>
+    /// <summary>Applies a setting of the form <c>KEY=VALUE</c> to a service.</summary>
     public static AdminVerdict Configure(string service, string setting)
     {
         if (setting.Split('=', 2) is not [var key, var value])
@@ -88,7 +88,7 @@ internal static class ServiceVerbs
             );
     }
 
-    /// <summary>Decides by the services that `--name` stands for.</summary>
+    /// <summary>Evaluates a command for the services that <c>--name</c> selects.</summary>
     private static AdminVerdict WithTracked(AdminFacts f, Func<string[], AdminVerdict> decide) =>
         f.Option("name") switch
         {

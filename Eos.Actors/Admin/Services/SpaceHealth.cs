@@ -7,10 +7,10 @@ using Eos.Views;
 
 namespace Eos.Admin;
 
-/// <summary>What `eos health` says of spaces without room for a file of their default layout.</summary>
+/// <summary>Produces the <c>eos health</c> problems of spaces too full for a file of their default layout.</summary>
 internal static class SpaceHealth
 {
-    /// <summary>A disk is nearly full when less than this part of it is free above its headroom.</summary>
+    /// <summary>The fraction of free space above the headroom below which a disk is nearly full.</summary>
     private const double NearlyFull = 0.05;
 
     public static IEnumerable<HealthProblem> Problems(OperationFacts facts)
@@ -33,7 +33,7 @@ internal static class SpaceHealth
         }
     }
 
-    /// <summary>How many filesystems of each group take new files, with the keys of CERN's EOS.</summary>
+    /// <summary>Counts the filesystems of each group that accept new files, using the keys of CERN's EOS.</summary>
     public static IEnumerable<GatewayProtocol.AdminRecord> Groups(Places places) =>
         from space in places.View.Spaces.Values
         from pair in space.ByGroup
@@ -52,7 +52,7 @@ internal static class SpaceHealth
             .Add("contention", (ulong)(100 - (100 * free / Math.Max(1, all))))
             .Add("status", free > 0 ? "fine" : "full");
 
-    /// <summary>The tolerance of a file with the default layout, spread evenly over the online nodes.</summary>
+    /// <summary>Returns the fault tolerance of a default-layout file spread evenly over the online nodes.</summary>
     public static FaultTolerance DefaultTolerance(OperationFacts facts)
     {
         var places = facts.Places;
@@ -69,7 +69,7 @@ internal static class SpaceHealth
     private static (LayoutChoice Choice, Refusal? Refusal) ChoiceIn(string space, OperationFacts facts) =>
         LayoutPolicy.FindSpace(facts.QuestionOf(new Dictionary<string, string> { ["sys.forced.space"] = space }));
 
-    /// <summary>Whether room is what keeps new files out. Disks that are offline are another problem.</summary>
+    /// <summary>Checks whether a lack of free space, rather than offline disks, prevents placing new files.</summary>
     private static bool LacksRoom(SpaceMembers space, LayoutId layout, Places places, double minFree)
     {
         if (space.ByGroup.Values.Any(group => CountTargets(group, HasRoom) >= layout.Stripes))
@@ -83,7 +83,7 @@ internal static class SpaceHealth
         bool HasRoom(FstProtocol.FsUsage usage) =>
             usage.Free > usage.Headroom + (minFree * usage.Capacity) && (usage.Inodes == 0 || usage.InodesFree > 0);
 
-        // Stripes need different disks, and replicas different nodes.
+        // Stripes need different disks, and replicas need different nodes.
         int CountTargets(GroupMembers group, Func<FstProtocol.FsUsage, bool> fits) =>
             group
                 .Seats.Where(seat => places.IsWritable(seat.Fs) && fits(places.View.Filesystems[seat.Fs].Report.Usage))

@@ -7,12 +7,12 @@ using Eos.Views;
 
 namespace Eos.Admin;
 
-/// <summary>Filesystems that the master's rows have and a view has not, as they were read at one time.</summary>
+/// <summary>A snapshot of the filesystems that the master has recorded but a node's view lacks.</summary>
 /// <param name="Of">The <see cref="ViewState.Roll"/> of that view.</param>
-/// <param name="Until">So long they may be used again: the more rows were read, the longer.</param>
+/// <param name="Until">The snapshot's expiry time, which is later the more rows were read.</param>
 internal sealed record StoredFilesystems(ImmutableArray<FsId> Unheard, (ViewConfiguration, int) Of, Instant Until)
 {
-    /// <summary>With 50 000 filesystems, one that only the master hears is missed for 50 s.</summary>
+    /// <summary>The cache time per row read. With 50 000 filesystems, a snapshot can be 50 s old.</summary>
     private static readonly TimeSpan LifeOfRow = TimeSpan.FromMilliseconds(1);
 
     public static async Task<StoredFilesystems> ReadAsync(IOperationContext context, Places places)
@@ -37,7 +37,7 @@ internal sealed record StoredFilesystems(ImmutableArray<FsId> Unheard, (ViewConf
 
     public bool HoldsFor(Places places) => places.Now < Until && places.View.Roll == Of;
 
-    /// <summary>These and the filesystems of the view that do not serve.</summary>
+    /// <summary>Returns the unavailable filesystems, from both this snapshot and the view.</summary>
     public ImmutableArray<FsId> AbsentIn(Places places) =>
         [.. places.Doubtful.Union(Unheard).Where(fs => places.PresenceOf(fs) != Presence.Online).Order()];
 }

@@ -6,10 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// One page of the copies that fsck has found and the namespace does not name, a record each. The one line is the value
-/// of `after` for the next page; the last page has none.
+/// Lists one page of the copies that fsck found on disk but not in the namespace. The only output line is the
+/// <c>after</c> value for the next page, if any.
 /// </summary>
-/// <param name="cleans">Only orphans, of the filesystem `fsid` or of all, and their deletion is queued.</param>
+/// <param name="cleans">Whether to list only orphans (on <c>fsid</c>, if given) and queue their deletion.</param>
 internal sealed class StraysOperation(AdminFacts asked, bool cleans, OperationFacts facts)
     : Operation(asked.Request.Head, asked.Who, facts)
 {

@@ -8,13 +8,13 @@ using Eos.Views;
 namespace Eos.Admin;
 
 /// <summary>
-/// Computes a lower bound of the fault tolerance, which assumes that every known failure has hit the weakest file.
-/// The counts of the health service lag behind a failure and start from zero on a new master, so they alone would
-/// promise too much. The bound reads only indexes, because directories may be unavailable after a node has failed.
+/// Computes a lower bound of the fault tolerance by assuming that every known failure affects the weakest file. The
+/// health service's counts alone would overstate it, because they lag behind failures and restart from zero on a new
+/// master. Only indexes are read, because directories may be unavailable after a node failure.
 /// </summary>
 internal static class WorstCaseTolerance
 {
-    /// <summary>With more bad copies than this, no tolerance is assumed to remain.</summary>
+    /// <summary>The max number of bad copies to read. Above it, the tolerance is reported as zero.</summary>
     private const int MaxFindings = 1000;
 
     /// <param name="census">The tolerance of the weakest file while all its copies are good.</param>
@@ -52,7 +52,7 @@ internal static class WorstCaseTolerance
         var failed = new HashSet<FsId>();
         foreach (var fs in report.Absent.Union(OnOfflineNodes(report)))
         {
-            // An instance without indexes counts by a walk, whose result is exact once it has ended.
+            // Without indexes, files are counted by a namespace walk, which is exact once it finishes.
             var files = await context.ReadRowsAsync(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), default, 1);
             if (files is null ? report.IsCounting : !files.Rows.IsEmpty)
                 failed.Add(fs);
@@ -61,7 +61,9 @@ internal static class WorstCaseTolerance
         return failed;
     }
 
-    /// <summary>The roster can show that a node is offline before the view does.</summary>
+    /// <summary>
+    /// Returns the filesystems of nodes that the roster shows as offline, possibly before the view does.
+    /// </summary>
     private static IEnumerable<FsId> OnOfflineNodes(HealthReport report)
     {
         if (report.Roster is not { } roster || !roster.Away.Any())
@@ -74,7 +76,7 @@ internal static class WorstCaseTolerance
             .Select(fs => fs.Key);
     }
 
-    /// <summary>Returns by how many disks the file with the fewest spare locations falls short of the census.</summary>
+    /// <summary>Returns how many fewer disk failures the weakest file tolerates than <c>census</c> states.</summary>
     private static async Task<int> ReadShortfallAsync(IOperationContext context, FaultTolerance census)
     {
         if (await context.ReadRowsAsync(NamespaceIndex.Degraded, default, default, 1) is not { Rows: [var weakest] })

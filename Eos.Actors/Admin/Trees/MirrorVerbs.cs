@@ -8,7 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`mirror …`: they change a tree's settings, which the master's service follows.</summary>
+/// <summary>
+/// Implements <c>mirror</c>, which changes the tree settings that the master's mirror service applies.
+/// </summary>
 internal static class MirrorVerbs
 {
     public static readonly AdminVerb[] All =
@@ -76,7 +78,7 @@ internal static class MirrorVerbs
     private static Revision WithMirror(TreeTop top, InstanceState now, Func<MirrorSettings, MirrorSettings> change) =>
         MirrorSettings.Of(now, top.Id) is { } mirror ? change(mirror).Into(Revision.None, top.Id) : NoMirror(top);
 
-    /// <summary>Stores the other site. What is not given stays as it is.</summary>
+    /// <summary>Stores the settings of the peer site. Values that are not specified stay unchanged.</summary>
     private static Revision Link(AdminFacts f, TreeTop top, InstanceState now, bool follows)
     {
         if (top.SettingsIn(now) is not { IsClosed: true } tree)
@@ -129,7 +131,9 @@ internal static class MirrorVerbs
         }
     }
 
-    /// <summary>EAGAIN: the mirror may still lack changes, or the source may still take some.</summary>
+    /// <summary>
+    /// Makes a tree writable. Fails with EAGAIN while the mirror may lack changes or the source accepts writes.
+    /// </summary>
     private static async Task<IFinal> PromoteAsync(TreeOperation operation)
     {
         var f = operation.Asked;

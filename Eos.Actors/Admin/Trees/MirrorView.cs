@@ -6,8 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>A mirrored tree as `mirror status`, `health`, `/metrics` and the console show it.</summary>
-/// <param name="Settings">Null: the tree is demoted, and knows no other site.</param>
+/// <summary>
+/// The state of a mirrored tree, for <c>mirror status</c>, <c>health</c>, <c>/metrics</c> and the console.
+/// </summary>
+/// <param name="Settings">Null if the tree is demoted and has no peer site.</param>
 internal sealed record MirrorView(
     DirectoryId Id,
     string Path,
@@ -20,7 +22,8 @@ internal sealed record MirrorView(
     public const string Section = "mirror";
 
     /// <summary>
-    /// In seconds: a status is so long taken for the present, and a lag or a failure so long for normal.
+    /// Limits in seconds: the age at which a status is stale, and how long a lag or a failure may last without a
+    /// warning.
     /// </summary>
     private const int MaxAge = 5,
         MaxLag = 300,
@@ -50,7 +53,7 @@ internal sealed record MirrorView(
             _ => IsInSync ? "in-sync" : "behind",
         };
 
-    /// <returns>Null: the tree takes writes, and knows no other site.</returns>
+    /// <summary>Returns null if the tree does not exist, or is writable and has no peer site.</summary>
     public static MirrorView? Of(InstanceState instance, DirectoryId id, string path, MirrorStatus? status, Instant now)
     {
         var settings = MirrorSettings.Of(instance, id);

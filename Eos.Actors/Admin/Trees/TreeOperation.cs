@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>The directory that a command about a tree names.</summary>
-/// <param name="Mark">The tree that it lies in; 0: none.</param>
+/// <summary>The directory that a tree command applies to.</summary>
+/// <param name="Mark">The id of the tree that contains the directory, or 0 if none does.</param>
 internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId Mark, bool HasProc)
 {
     public string Key => TreeSettings.KeyOf(Id);
@@ -21,13 +21,13 @@ internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId Mark, bo
     public Revision Set(TreeSettings tree) => Revision.Set(TreeSettings.Section, Key, $"{tree}");
 }
 
-/// <summary>Runs a command whose first word, if it has one, is the top of a tree.</summary>
+/// <summary>Runs a command whose optional first argument is the top directory of a tree.</summary>
 internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<IFinal>> run, OperationFacts facts)
     : Operation(asked.Request.Head, asked.Who, facts)
 {
     public AdminFacts Asked => asked;
 
-    /// <summary>Null: the command names none.</summary>
+    /// <summary>The directory argument, or null if there is none.</summary>
     public TreeTop? Top { get; private set; }
 
     public static AdminVerb Verb(
@@ -46,7 +46,7 @@ internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<I
 
     public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(asked.Request, [.. records], []);
 
-    /// <summary>The change log names the command, and never a token.</summary>
+    /// <summary>Changes a tree's settings. The change log records the command, but never a token.</summary>
     public async Task<IFinal> ChangeAsync(Func<TreeTop, InstanceState, Revision> revise, string? success = null)
     {
         if (Top is not { } top)
@@ -64,7 +64,7 @@ internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<I
         ) ?? new Report(Op, [], [success ?? $"success: {note}"]);
     }
 
-    /// <summary>The named tree, or all.</summary>
+    /// <summary>Returns the specified tree, or all trees if none is specified.</summary>
     public async Task<List<(DirectoryId Id, string Path, TreeSettings Tree)>> ListAsync()
     {
         var trees = new List<(DirectoryId, string, TreeSettings)>();

@@ -6,7 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>`tree add|ls|rm`, `webhook add|ls|rm`, and `tree notify`, by which S3 switches notifications.</summary>
+/// <summary>
+/// Implements <c>tree add|ls|rm</c>, <c>webhook add|ls|rm</c>, and <c>tree notify</c>, which S3 uses to turn
+/// notifications on or off.
+/// </summary>
 internal static class TreeVerbs
 {
     private const int MaxWebhookName = 64,
@@ -41,7 +44,7 @@ internal static class TreeVerbs
         ),
     ];
 
-    /// <summary>A tree that exists for a bucket's notifications gets its border.</summary>
+    /// <summary>Creates a tree, or closes a notification-only tree so that renames cannot cross its border.</summary>
     public static Revision Add(TreeTop top, InstanceState now) =>
         top.SettingsIn(now) switch
         {
@@ -77,7 +80,7 @@ internal static class TreeVerbs
             var tree => top.Set(End(top, tree, now)),
         };
 
-    /// <summary>A bucket with notifications keeps its feed.</summary>
+    /// <summary>Ends a tree. A bucket with notifications keeps its change feed.</summary>
     private static TreeSettings End(TreeTop top, TreeSettings tree, InstanceState now) =>
         tree with
         {
@@ -87,7 +90,8 @@ internal static class TreeVerbs
         };
 
     /// <summary>
-    /// The second word is the bucket's name, or empty to switch them off. It is repeated until it is ready.
+    /// Enables notifications for the bucket in the second argument, or disables them if it is empty. Callers retry
+    /// until <c>ready</c>.
     /// </summary>
     private static async Task<IFinal> NotifyAsync(TreeOperation operation)
     {

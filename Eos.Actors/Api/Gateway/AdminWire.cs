@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The bytes of administrators' commands and their reports.</summary>
+/// <summary>Serializes administrative commands and their reports.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AdminWire
 {

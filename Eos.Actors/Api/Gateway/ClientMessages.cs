@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>All that clients and gateways say to each other.</summary>
+/// <summary>Lists all message types that clients and gateways exchange.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClientMessages
 {

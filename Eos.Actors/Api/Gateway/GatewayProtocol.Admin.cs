@@ -4,8 +4,8 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-// Commands of administrators, all in one form: a noun, a verb, words and options, answered by records and lines. A new
-// one is a row in a table of `AdminTable`, and no new message.
+// All administrative commands share one request (noun, verb, arguments, options) and one response (records and lines).
+// A new command is a row in `AdminTable`, not a new message.
 public static partial class GatewayProtocol
 {
     /// <summary>
@@ -24,8 +24,8 @@ public static partial class GatewayProtocol
     ) : IRequest
     {
         /// <summary>
-        /// `config save` is `ConfigSave`. The gateway says it only of commands that it knows, so that nobody fills its
-        /// statistics with names.
+        /// The command name: <c>config save</c> becomes <c>ConfigSave</c>. The gateway uses it only for known commands,
+        /// so that callers cannot fill the statistics with arbitrary names.
         /// </summary>
         string IRequest.Command =>
             string.Concat(
@@ -56,17 +56,17 @@ public static partial class GatewayProtocol
         string IMade.Warning => Warning;
     }
 
-    /// <summary>The path is routed (`route link`): another instance has it. Nothing happened here.</summary>
-    /// <param name="Port">Where clients of that instance go.</param>
-    /// <param name="HttpPort">The same by HTTP.</param>
+    /// <summary>Redirects the client to another instance (<c>route link</c>). Nothing was changed.</summary>
+    /// <param name="Port">The client port of the other instance.</param>
+    /// <param name="HttpPort">The HTTP port of the other instance.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Elsewhere(OpId Op, string Path, string Host, int Port, int HttpPort) : IFinal;
 
-    /// <summary>A rule holds the caller up: it is to ask again, with the same operation id, after the pause.</summary>
+    /// <summary>Indicates that a stall rule applies. Retry with the same operation id after the pause.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Stalled(OpId Op, TimeSpan Pause, string Text) : IReply
     {
-        /// <summary>Waiting is of no use, as for who is banned: a client that can end does, with this errno.</summary>
+        /// <summary>The errno to fail with if waiting is pointless, as for a banned user; otherwise none.</summary>
         public Errno Why { get; init; }
     }
 
@@ -75,7 +75,7 @@ public static partial class GatewayProtocol
     {
         public static readonly AdminRecord Empty = new([]);
 
-        /// <summary>The first value of a key; null: there is none.</summary>
+        /// <summary>The first value of the key, or null if the record does not contain the key.</summary>
         internal string? this[string key] => Pairs.FirstOrDefault(pair => pair.Key == key).Value;
 
         public AdminRecord Add(string key, string value) => new(Pairs.Add(new AdminPair(key, value, false)));
@@ -83,7 +83,7 @@ public static partial class GatewayProtocol
         public AdminRecord Add(string key, ulong value) =>
             new(Pairs.Add(new AdminPair(key, value.ToString(System.Globalization.CultureInfo.InvariantCulture), true)));
 
-        /// <summary>With two decimals.</summary>
+        /// <summary>Adds a number, formatted with two decimals.</summary>
         public AdminRecord Add(string key, double value) =>
             new(
                 Pairs.Add(
@@ -91,10 +91,10 @@ public static partial class GatewayProtocol
                 )
             );
 
-        /// <summary>How often a second something happened in the last so many seconds: `60s=0.05`.</summary>
+        /// <summary>Adds the rate per second over the last <c>seconds</c> seconds, as in <c>60s=0.05</c>.</summary>
         public AdminRecord Rate(int seconds, ulong count) => Add($"{seconds}s", (double)count / seconds);
     }
 
-    /// <param name="IsNumber">JSON has it without quotes.</param>
+    /// <param name="IsNumber">Whether the value is written without quotes in JSON.</param>
     public readonly record struct AdminPair(string Key, string Value, bool IsNumber);
 }

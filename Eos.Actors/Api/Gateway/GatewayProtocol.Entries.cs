@@ -7,18 +7,18 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
 
-// Symbolic links, empty files, and what is said of a file's places.
+// Requests for symbolic links, empty files and the recorded locations of a file.
 public static partial class GatewayProtocol
 {
-    /// <summary>
-    /// Makes a symbolic link. <paramref name="Replace"/>: in place of a file or link of that name, else EEXIST.
-    /// </summary>
-    /// <param name="Target">A path, absolute or relative to the link, that need not be there; or the number of a
-    ///     file or directory that is there.</param>
+    /// <summary>Creates a symbolic link. EEXIST if the name is taken and <c>Replace</c> is not set.</summary>
+    /// <param name="Target">
+    /// An absolute path or a path relative to the link, which need not exist, or the id of an existing file or
+    /// directory.
+    /// </param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MakeLink(Head Head, string Path, string Target, bool Replace) : IRequest
     {
-        /// <summary>The target is stored as it is, even if it looks like a number.</summary>
+        /// <summary>Whether the target is stored verbatim even if it has the form of an id.</summary>
         internal bool IsLiteral { get; init; }
 
         string IRequest.Command => "Symlink";
@@ -26,13 +26,13 @@ public static partial class GatewayProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", Path), ("target", Target)];
     }
 
-    /// <summary>Gives a file the present time; one that is not there is made, empty and without replicas.</summary>
-    /// <param name="Placed">A new file has the layout that the directory's files have; else a plain one.</param>
-    /// <param name="Truncate">Its bytes go.</param>
+    /// <summary>Sets a file's time to now, or creates the file, empty and without replicas.</summary>
+    /// <param name="Placed">Whether a new file gets the directory's layout instead of a plain one.</param>
+    /// <param name="Truncate">Whether to discard the contents of an existing file.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record TouchFile(Head Head, string Path, bool Placed, bool Truncate) : IPathRequest
     {
-        /// <summary>The file must be new (EEXIST), and gets these permission bits; null: it may be there.</summary>
+        /// <summary>The mode of a file that must be new (else EEXIST), or null if the file may exist.</summary>
         internal uint? NewMode { get; init; }
 
         internal SpecialFile Special { get; init; }
@@ -40,20 +40,18 @@ public static partial class GatewayProtocol
         /// <inheritdoc cref="Api.SetIds"/>
         internal uint SetIds { get; init; }
 
-        /// <summary>The new file is answered as <see cref="Status"/>; EEXIST if another has its name by then.</summary>
+        /// <summary>Whether to return the new file's <see cref="Status"/>, or EEXIST if it was replaced.</summary>
         internal bool WantsStatus { get; init; }
 
-        /// <summary>
-        /// A mount opens the new file with these rights, and is answered <see cref="HoldProtocol.FileHeld"/> instead.
-        /// </summary>
+        /// <summary>The rights to open the new file with. Returns <see cref="HoldProtocol.FileHeld"/>.</summary>
         internal MountProtocol.Rights Opens { get; init; }
 
         string IRequest.Command => "Touch";
     }
 
     /// <summary>
-    /// Moves a file into another directory, under its name, and leaves a symbolic link to it. EINVAL: it is in that
-    /// directory.
+    /// Moves a file to another directory under the same name and leaves a symbolic link to it. Fails with EINVAL if the
+    /// file is already in that directory.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RenameWithLink(Head Head, string Path, string Target) : IRequest
@@ -63,7 +61,7 @@ public static partial class GatewayProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", Path), ("target", Target)];
     }
 
-    /// <summary>Says that a filesystem has a file or does not; no byte is moved. Root only.</summary>
+    /// <summary>Records whether a filesystem holds a file, without moving any data. Root only.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record TagPlace(Head Head, string Path, FsId Fs, PlaceTag Tag) : IPathRequest
     {
@@ -84,25 +82,25 @@ public static partial class GatewayProtocol
         Checksum Checksum
     )
     {
-        /// <summary>Where a symbolic link points; empty for all else.</summary>
+        /// <summary>The target of a symbolic link, or empty for other entries.</summary>
         public string Target { get; init; } = "";
 
-        /// <summary>Of an erasure-coded file; 0 for all else.</summary>
+        /// <summary>The layout of an erasure-coded file, or 0 for other entries.</summary>
         public LayoutId Layout { get; init; }
 
-        /// <summary>A tape has a copy of the file.</summary>
+        /// <summary>Whether the file has a copy on tape.</summary>
         public bool IsOnTape { get; init; }
 
         /// <inheritdoc cref="FileRecord.Origin"/>
         internal FileId Origin { get; init; }
 
-        /// <summary>Of a file: its names beside this one. Of a directory: its sub-directories.</summary>
+        /// <summary>The number of other hard links of a file, or of subdirectories of a directory.</summary>
         internal ulong OtherLinks { get; init; }
 
-        /// <summary>It has names in several directories, so it may change while this one does not.</summary>
+        /// <summary>Whether the file has links in other directories and can change without this directory.</summary>
         internal bool IsSpread { get; init; }
 
-        /// <summary>For a mount: cached bytes may not be read without an open of the file.</summary>
+        /// <summary>Whether a mount must open the file before it serves cached data.</summary>
         internal bool NeedsOpen { get; init; }
 
         /// <inheritdoc cref="Api.Holes"/>
@@ -117,12 +115,12 @@ public static partial class GatewayProtocol
         internal uint SetIds { get; init; }
     }
 
-    /// <param name="Mode">Permission bits (07777).</param>
-    /// <param name="Extended">It has extended attributes.</param>
+    /// <param name="Mode">The permission bits (07777).</param>
+    /// <param name="Extended">Whether the entry has extended attributes.</param>
     public readonly record struct EntryAttributes(uint Mode, Owner Owner, Times Times, bool Extended);
 }
 
-/// <summary>The bytes of requests for links, empty files and places.</summary>
+/// <summary>Serializes the requests for links, empty files and file locations.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayEntryWire
 {

@@ -6,13 +6,12 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-// Files and directories: making, removing, renaming, writing, reading and listing them.
+// Requests to create, remove, rename, write, read and list files and directories.
 public static partial class GatewayProtocol
 {
-    /// <summary>Files up to this size can travel with their open.</summary>
+    /// <summary>The max size of a file whose data can be sent inline with an open, in bytes.</summary>
     internal const int SmallBytes = 64 << 10;
 
-    // commands
 
     /// <summary>
     /// Requests the creation of a directory. If <paramref name="Mode"/> is null, the parent's mode is used. If
@@ -21,10 +20,10 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MakeDirectory(Head Head, string Path, bool Parents, uint? Mode) : IPathRequest
     {
-        /// <summary>Missing parents get the mode too, and not that of the directory above them.</summary>
+        /// <summary>Whether missing parents get this mode too, instead of their own parent's mode.</summary>
         internal bool IsModeForParents { get; init; }
 
-        /// <summary>It gets POSIX permissions, whatever its parent has. Nodes accept it from format 5 on.</summary>
+        /// <summary>Whether to use POSIX permissions regardless of the parent. Requires format 5.</summary>
         internal bool IsPosix { get; init; }
 
         string IRequest.Command => "Mkdir";
@@ -34,16 +33,16 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveFile(Head Head, string Path) : IPathRequest
     {
-        /// <summary>Root's wish to pass by the recycle bin.</summary>
+        /// <summary>Whether to bypass the recycle bin. Root only.</summary>
         public bool IsForced { get; init; }
 
-        /// <summary>The file that must have the name, unless it is a link, else ESTALE; null: any.</summary>
+        /// <summary>The expected file id (else ESTALE), or null for any file. Not checked for a link.</summary>
         public FileId? Only { get; init; }
 
-        /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
+        /// <summary>Whether to suppress workflow events. Sudoers only.</summary>
         internal bool SkipsWorkflows { get; init; }
 
-        /// <summary>A mount has created it under its name, which is one of <see cref="TemporaryNames"/>.</summary>
+        /// <summary>Whether a mount created the file under this name, one of <see cref="TemporaryNames"/>.</summary>
         internal bool IsTemporary { get; init; }
 
         string IRequest.Command => "Rm";
@@ -53,9 +52,7 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveDirectory(Head Head, string Path) : IPathRequest
     {
-        /// <summary>
-        /// The client removes trees entry by entry, so the recycle bin keeps a record of the directory.
-        /// </summary>
+        /// <summary>Whether the recycle bin records the directory, for a tree removed entry by entry.</summary>
         internal bool IsRecycled { get; init; }
 
         string IRequest.Command => "RmDir";
@@ -72,13 +69,13 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Rename(Head Head, string From, string To, bool Overwrite) : IRequest
     {
-        /// <summary>As in rename(2): the target is the new name, never a directory to put things into.</summary>
+        /// <summary>Whether the target is always the new name, as in rename(2), and never a new parent.</summary>
         internal bool IsExact { get; init; }
 
-        /// <summary>Only asks whether the entry could move if the new name were free. Nothing is changed.</summary>
+        /// <summary>Whether to only check that the entry could be moved if the new name were free.</summary>
         internal bool IsTrial { get; init; }
 
-        /// <summary>Both names exist, and change places. Nodes accept it from format 5 on.</summary>
+        /// <summary>Whether to swap two existing entries. Requires format 5.</summary>
         internal bool IsExchange { get; init; }
 
         string IRequest.Command => "Rename";
@@ -94,42 +91,38 @@ public static partial class GatewayProtocol
     public sealed record OpenWrite(Head Head, string Path, ulong? Size, bool Overwrite, ChecksumType? Checksum)
         : IPathRequest
     {
-        /// <summary>Filesystems not to use: the client has just found that they can't be reached.</summary>
+        /// <summary>The filesystems to avoid because the client has just failed to reach them.</summary>
         public ImmutableArray<FsId> Excluded { get; init; } = [];
 
-        /// <summary>
-        /// The file that is replaced; ESTALE if the name is another's now or at the end. Null: any, or none.
-        /// </summary>
+        /// <summary>The file to replace, or null for no check. ESTALE on a mismatch at open or at commit.</summary>
         public FileId? Replaces { get; init; }
 
-        /// <summary>
-        /// What the client asks for in EOS's query keys (`eos.space`); see docs/reference/storage.md.
-        /// </summary>
+        /// <summary>EOS query parameters, such as <c>eos.space</c>. See docs/reference/storage.md.</summary>
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
-        /// <summary>Permission bits of the file; null: the default ones.</summary>
+        /// <summary>The permission bits of the file, or null for the default.</summary>
         internal uint? Mode { get; init; }
 
         internal Opening Opening { get; init; }
 
-        /// <summary>Only asks whether the caller may: answered <see cref="Done"/>, and nothing is opened.</summary>
+        /// <summary>Whether to only check permissions and return <see cref="Done"/> without opening.</summary>
         internal bool IsTrial { get; init; }
 
-        /// <summary>Of a staged upload: the name of the file that it will replace, whose quota it may use.</summary>
+        /// <summary>The name of the file that a staged upload will replace and whose quota it may use.</summary>
         internal string Supersedes { get; init; } = "";
 
-        /// <summary>The directory with the parts of the file, whose quota it may use. Empty: there is none.</summary>
+        /// <summary>The directory with the file's parts, whose quota the upload may use; empty if none.</summary>
         internal string Parts { get; init; } = "";
 
-        /// <summary>Filesystems to prefer. A join takes no others: EXDEV.</summary>
+        /// <summary>The preferred filesystems. A join fails with EXDEV if it would need any others.</summary>
         internal ImmutableArray<FsId> Beside { get; init; } = [];
 
-        /// <summary>The file that it <see cref="Replaces"/> passes on its owner, mode, attributes and inode.</summary>
+        /// <summary>Whether the new file keeps the owner, mode, attributes and inode of the replaced one.</summary>
         internal bool Continues { get; init; }
 
         /// <summary>
-        /// The attributes of a small S3 object that takes its key with its commit; empty: it is a plain file. EEXIST,
-        /// ESTALE or ENOTSUP, now or at the end: it must be published by a step of its own.
+        /// The attributes of a small S3 object that is published at commit, or empty for a plain file. After EEXIST,
+        /// ESTALE or ENOTSUP at open or at commit, the object must be published in a separate step.
         /// </summary>
         internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
@@ -137,82 +130,78 @@ public static partial class GatewayProtocol
         internal FileImport? Import { get; init; }
 
         /// <summary>
-        /// All bytes of a small file; empty: they are sent apart. A file that begins on the gateway's node is stored at
-        /// once, and the answer is its <see cref="Status"/>, or <see cref="Done"/> if it has been replaced again.
+        /// The inline contents of a small file, or empty. If the first location is on the gateway's node, the file is
+        /// stored at once. The response is then <see cref="Status"/>, or <see cref="Done"/> if it was replaced since.
         /// </summary>
         internal ReadOnlyMemory<byte> Bytes { get; init; }
 
         string IRequest.Command => "OpenWrite";
     }
 
-    /// <summary>
-    /// Wants to change bytes of a file that is there, which stays the same file. Answered <see cref="Redirect"/>.
-    /// </summary>
+    /// <summary>Opens an existing file for an in-place update. The response is <see cref="Redirect"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenUpdate(Head Head, string Path) : IPathRequest
     {
         internal Opening Opening { get; init; }
 
-        /// <summary>The modification time that the file gets; null: that of the transfer.</summary>
+        /// <summary>The modification time to set, or null for the time of the transfer.</summary>
         internal Instant? Modified { get; init; }
 
-        /// <summary>It only appends, and leaves its mark among the <see cref="AppendMarks"/>.</summary>
+        /// <summary>Whether the update only appends. It is then recorded in <see cref="AppendMarks"/>.</summary>
         internal bool IsAppend { get; init; }
 
         string IRequest.Command => "OpenUpdate";
     }
 
-    /// <summary>What an open for writing is for. Append only.</summary>
+    /// <summary>The purpose of an open for writing. New values may only be appended.</summary>
     internal enum Opening
     {
-        /// <summary>One transfer and its commit.</summary>
+        /// <summary>A single transfer, followed by its commit.</summary>
         Transfer = 0,
 
-        /// <summary>A file that stays open: what was answered is kept also when its client is gone.</summary>
+        /// <summary>A file handle. Acknowledged writes are kept even if the client disconnects.</summary>
         Handle = 1,
 
-        /// <summary>The same, but only what the client itself syncs or closes is kept.</summary>
+        /// <summary>A file handle. Writes are kept only if the client itself syncs or closes the file.</summary>
         HandleAllOrNothing = 2,
 
-        /// <summary>One transfer that names files, whose bytes the data servers put together.</summary>
+        /// <summary>A single transfer that lists files for the data servers to concatenate.</summary>
         Join = 3,
     }
 
-    // queries
 
-    /// <summary>Wants to read a file. Answered <see cref="Redirect"/>.</summary>
+    /// <summary>Opens a file for reading. The response is <see cref="Redirect"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenRead(Head Head, string Path) : ILook, IPathRequest
     {
-        /// <summary>Replicas not to be sent to, ENETUNREACH if no other is there: EOS's `eos.excludefsid`.</summary>
+        /// <summary>The replicas to avoid, like EOS's <c>eos.excludefsid</c>. ENETUNREACH if none is left.</summary>
         public ImmutableArray<FsId> Excluded { get; init; } = [];
 
-        /// <summary>As of <see cref="OpenWrite"/>.</summary>
+        /// <summary>EOS query parameters, as for <see cref="OpenWrite"/>.</summary>
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
-        /// <summary>The answer has <see cref="Redirect.Entry"/>, and perhaps <see cref="Redirect.Bytes"/>.</summary>
+        /// <summary>Whether to return <see cref="Redirect.Entry"/> and, if possible, the inline data.</summary>
         internal bool TakesBytes { get; init; }
 
         string IRequest.Command => "OpenRead";
     }
 
     /// <summary>
-    /// One page of names after <paramref name="After"/> (empty: from the first), in ordinal UTF-8 order. Of a file:
-    /// itself.
+    /// Lists one page of the names after <paramref name="After"/> (empty for the first page), in ordinal UTF-8 order.
+    /// For a file, lists the file itself.
     /// </summary>
-    /// <param name="Long">Fill in what sub-directories know of themselves; else only what the directory itself
-    ///     knows.</param>
+    /// <param name="Long">Whether to query each subdirectory for details that the parent does not store.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record List(Head Head, string Path, string After, bool Long) : ILook, IPathRequest
     {
         string IRequest.Command => "Ls";
     }
 
-    /// <summary>Answered <see cref="Status"/>.</summary>
+    /// <summary>Requests the basic metadata of an entry. The response is <see cref="Status"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Stat(Head Head, string Path) : ILook, IPathRequest
     {
-        /// <summary>The length is that of what readers get, without what was answered to open writers.</summary>
+        /// <summary>Whether to report the size that readers get, without open writers' uncommitted data.</summary>
         internal bool IsOfStored { get; init; }
 
         string IRequest.Command => "Stat";
@@ -228,7 +217,6 @@ public static partial class GatewayProtocol
         string IRequest.Command => "FileInfo";
     }
 
-    // replies
 
     /// <summary>
     /// Directs the client to transfer the file at `http://host:port` followed by the path, with the capability in the
@@ -247,35 +235,31 @@ public static partial class GatewayProtocol
         ulong Size
     ) : IFinal
     {
-        /// <summary>The filesystems of the transfer; the first is the one at the other end.</summary>
+        /// <summary>The filesystems of the transfer. The client connects to the first one.</summary>
         public ImmutableArray<FsId> Locations { get; init; } = [];
 
-        /// <summary>
-        /// What of the file's layout can't be kept with the filesystems that there are; empty: all is.
-        /// </summary>
+        /// <summary>A warning if the available filesystems cannot satisfy the layout; otherwise empty.</summary>
         public string Warning { get; init; } = "";
 
-        /// <summary>The keys of which the data port shows one by TLS. None: it is reached in the clear.</summary>
+        /// <summary>The accepted TLS keys of the data port, or empty if the port does not use TLS.</summary>
         internal KeyPins ServerKeys { get; init; } = new("");
 
-        /// <summary>For an append: the file's <see cref="AppendMarks"/>.</summary>
+        /// <summary>The file's <see cref="AppendMarks"/>, if the open is for an append.</summary>
         internal string Appends { get; init; } = "";
 
-        /// <summary>
-        /// A place of an upload has stopped taking files while the directory was asked. Another open gets other places.
-        /// </summary>
+        /// <summary>Whether a location became unwritable during the open. A new open gets other locations.</summary>
         internal bool IsOutdated { get; init; }
 
-        /// <summary>The file to read, if that was asked for.</summary>
+        /// <summary>The entry of the file to read, if requested.</summary>
         internal Entry? Entry { get; init; }
 
-        /// <summary>All of a small file that lies on the gateway's node, if that was asked for; else empty.</summary>
+        /// <summary>The contents of a small file on the gateway's node, if requested; otherwise empty.</summary>
         internal ReadOnlyMemory<byte> Bytes { get; init; }
 
-        /// <summary>The stored content type of the file to read; empty: it has none.</summary>
+        /// <summary>The stored content type of the file to read, or empty if there is none.</summary>
         internal string ContentType { get; init; } = "";
 
-        /// <summary>The stored content encoding of the file to read; empty: it has none.</summary>
+        /// <summary>The stored content encoding of the file to read, or empty if there is none.</summary>
         internal string ContentEncoding { get; init; } = "";
 
         /// <summary>The URL to PUT to or GET from.</summary>
@@ -291,8 +275,8 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// Entries in name order. <paramref name="More"/>: ask again with the last name. An empty page without more is the
-    /// end.
+    /// Carries one page of entries in name order. If <paramref name="More"/> is true, request the next page with the
+    /// last name. Otherwise the listing is complete.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Listing(OpId Op, ImmutableArray<Entry> Entries, bool More) : IFinal;
@@ -301,7 +285,7 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Status(OpId Op, string Path, Entry Entry) : IFinal
     {
-        /// <summary>The path without links, if the stored state was asked for; else empty.</summary>
+        /// <summary>The path with links resolved if the stored state was requested; otherwise empty.</summary>
         internal string RealPath { get; init; } = "";
     }
 
@@ -319,19 +303,19 @@ public static partial class GatewayProtocol
         ImmutableArray<FsView> Replicas
     ) : IFinal
     {
-        /// <summary>Filesystems that were told to delete the file and have not said that they have.</summary>
+        /// <summary>The filesystems that were ordered to delete the file and have not confirmed it yet.</summary>
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
-        /// <summary>Places whose copies were found missing or broken, and are not repaired yet.</summary>
+        /// <summary>The locations whose copies were found missing or damaged and are not repaired yet.</summary>
         public ImmutableArray<FsId> Damaged { get; init; } = [];
 
-        /// <summary>Places that do not serve now.</summary>
+        /// <summary>The locations that are currently unavailable.</summary>
         public ImmutableArray<FsId> Absent { get; init; } = [];
 
-        /// <summary>Places that an administrator has given up.</summary>
+        /// <summary>The locations that an administrator has declared lost.</summary>
         public ImmutableArray<FsId> Dead { get; init; } = [];
 
-        /// <summary>The number of places that have a copy to read.</summary>
+        /// <summary>The number of locations that have a readable copy.</summary>
         public int GoodCopies => File.Content.Locations.Length - Damaged.Length - Absent.Length - Dead.Length;
 
         public bool IsDetached => Parent == default;
@@ -351,11 +335,10 @@ public static partial class GatewayProtocol
         ulong Bytes
     ) : IFinal
     {
-        /// <summary>Of the whole tree below; late by some seconds.</summary>
+        /// <summary>The totals of the whole tree below the directory, which lag by a few seconds.</summary>
         public TreeCounts Tree { get; init; }
     }
 
-    // values
 
     /// <summary>Specifies the type of a directory entry. New values may only be appended.</summary>
     public enum EntryKind
@@ -363,7 +346,6 @@ public static partial class GatewayProtocol
         File = 1,
         Directory = 2,
 
-        /// <summary>A symbolic link.</summary>
         Link = 3,
     }
 }

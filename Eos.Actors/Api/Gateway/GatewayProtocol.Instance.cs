@@ -5,19 +5,18 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-// The instance itself: its filesystems, its master, its statistics.
+// Requests about the instance itself: its filesystems, master and statistics.
 public static partial class GatewayProtocol
 {
-    // commands
 
-    /// <summary>About the instance, and no path.</summary>
+    /// <summary>A request about the instance as a whole rather than a path.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IInstanceRequest : IRequest
     {
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
 
-    /// <summary>`ns master`.</summary>
+    /// <summary>A request of the <c>ns master</c> command.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IMasterRequest : IInstanceRequest
     {
@@ -25,8 +24,8 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// Gives the master role to that node, by name or "host:port", and waits until it has it. Root only, as the next
-    /// two.
+    /// Moves the master role to a node, given by name or "host:port", and waits until the node holds it. Root only,
+    /// like <see cref="SetMasterFailover"/> and <see cref="ClearMasterLog"/>.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record MoveMaster(Head Head, string Node) : IMasterRequest
@@ -34,14 +33,13 @@ public static partial class GatewayProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("node", Node)];
     }
 
-    /// <summary>Whether standbys take the master role by themselves when it is free.</summary>
+    /// <summary>Sets whether standby nodes automatically take the master role when it is vacant.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record SetMasterFailover(Head Head, bool On) : IMasterRequest;
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ClearMasterLog(Head Head) : IMasterRequest;
 
-    // queries
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ListFilesystems(Head Head) : ILook, IInstanceRequest
@@ -73,7 +71,7 @@ public static partial class GatewayProtocol
         string IRequest.Command => "NsStat";
     }
 
-    /// <summary>Answered <see cref="MasterLog"/>.</summary>
+    /// <summary>Requests the master log. The response is <see cref="MasterLog"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReadMasterLog(Head Head) : ILook, IMasterRequest;
 
@@ -83,7 +81,6 @@ public static partial class GatewayProtocol
         string IRequest.Command => "Version";
     }
 
-    // replies
 
     public sealed record Filesystems(OpId Op, ImmutableArray<FsView> Rows) : IFinal;
 
@@ -93,7 +90,7 @@ public static partial class GatewayProtocol
 
     public sealed record Spaces(OpId Op, ImmutableArray<SpaceView> Rows) : IFinal;
 
-    /// <summary>Answers <see cref="AskStatistics"/>: of the node that answers.</summary>
+    /// <summary>Carries the responding node's statistics for <see cref="AskStatistics"/>.</summary>
     public sealed record Statistics(
         OpId Op,
         NamespaceCounts Namespace,
@@ -102,12 +99,12 @@ public static partial class GatewayProtocol
         Leadership Leadership
     ) : IFinal
     {
-        /// <summary>More of `ns -m`: keys as EOS has them.</summary>
+        /// <summary>Additional values for <c>ns -m</c>, under EOS's keys.</summary>
         public ImmutableSortedDictionary<string, string> Figures { get; init; } =
             ImmutableSortedDictionary<string, string>.Empty;
     }
 
-    /// <summary>Created counts are since this node started; current ids are the highest leased so far.</summary>
+    /// <summary>The number of entries created since this node started, and the highest ids leased so far.</summary>
     public sealed record NamespaceCounts(
         ulong FilesCreated,
         ulong DirectoriesCreated,
@@ -115,7 +112,7 @@ public static partial class GatewayProtocol
         DirectoryId CurrentDirectory
     );
 
-    /// <summary>Memory in bytes.</summary>
+    /// <summary>The resource usage of a node's process. Memory sizes are in bytes.</summary>
     public sealed record ProcessCounts(
         TimeSpan Uptime,
         TimeSpan BootTime,
@@ -125,10 +122,8 @@ public static partial class GatewayProtocol
         uint Handles
     );
 
-    /// <summary>
-    /// Who leads what, as the node that answers knows it. Nodes as "host:port"; empty: nobody, or not known.
-    /// </summary>
-    /// <param name="Local">The node that answers.</param>
+    /// <summary>The leaders and followers as "host:port", or empty if there is none or it is unknown.</summary>
+    /// <param name="Local">The responding node, whose view this is.</param>
     public sealed record Leadership(
         string Local,
         string Master,
@@ -137,9 +132,7 @@ public static partial class GatewayProtocol
         ImmutableArray<string> QdbFollowers
     );
 
-    /// <summary>
-    /// How often a command ran since start, over the last 5 s, 60 s, 5 min and 1 h, and how long it took (ms).
-    /// </summary>
+    /// <summary>A command's count (total and in the last 5 s, 60 s, 5 min and 1 h) and its latency in ms.</summary>
     public sealed record CommandCounts(
         string Command,
         ulong Total,
@@ -150,16 +143,16 @@ public static partial class GatewayProtocol
         double MaxMs
     );
 
-    /// <summary>The node that was wanted has the master role.</summary>
-    /// <param name="WasThere">It had it before.</param>
+    /// <summary>Indicates that the requested node holds the master role.</summary>
+    /// <param name="WasThere">Whether the node was already the master.</param>
     public sealed record MasterMoved(OpId Op, bool WasThere) : IFinal;
 
-    /// <summary>The changes of the master role, the oldest first.</summary>
+    /// <summary>Carries the changes of the master role, oldest first.</summary>
     public sealed record MasterLog(OpId Op, ImmutableArray<string> Lines) : IFinal;
 
     public sealed record InstanceVersion(OpId Op, string Instance, string ServerVersion, string Engine) : IFinal
     {
-        /// <summary>The format that the instance stores; 0: the node is of an earlier release.</summary>
+        /// <summary>The storage format of the instance, or 0 if the node runs an earlier release.</summary>
         internal uint Format { get; init; }
     }
 }

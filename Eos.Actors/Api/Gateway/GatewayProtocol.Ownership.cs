@@ -7,24 +7,21 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;
 
-// Mode, owner, rules and attributes, of files and directories.
+// Requests for the mode, owner, ACLs and attributes of files and directories.
 public static partial class GatewayProtocol
 {
-    /// <summary>
-    /// A request that changes what one entry is. `OwnershipCommands` makes the same change of any entry,
-    /// for walks.
-    /// </summary>
+    /// <summary>A change to an entry's metadata. <c>OwnershipCommands</c> applies it to each entry of a tree.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IOwnershipRequest : IPathRequest
     {
-        /// <summary>A symbolic link itself is meant, not what it points to.</summary>
+        /// <summary>Whether the request applies to a symbolic link itself instead of its target.</summary>
         bool OfLink => false;
 
-        /// <summary>All below too, as far as it applies there; answered <see cref="TreeDone"/>.</summary>
+        /// <summary>Whether to change the whole tree where applicable and return <see cref="TreeDone"/>.</summary>
         bool Recursive { get; }
     }
 
-    /// <summary>`chmod`. The directory inherits unless 04000 is among the bits.</summary>
+    /// <summary>Changes the mode (<c>chmod</c>). A directory has inheritance enabled unless 04000 is set.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeMode(Head Head, string Path, uint Mode) : IOwnershipRequest
     {
@@ -36,9 +33,7 @@ public static partial class GatewayProtocol
         string IRequest.Command => "Chmod";
     }
 
-    /// <summary>
-    /// `chown`. Names or numbers as the instance's node knows them, EINVAL if it does not; empty: stays.
-    /// </summary>
+    /// <summary>Changes the owner (<c>chown</c>). Unknown names or ids cause EINVAL; empty ones are ignored.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeOwner(Head Head, string Path, string User, string Group, bool OfLink) : IOwnershipRequest
     {
@@ -47,10 +42,13 @@ public static partial class GatewayProtocol
         string IRequest.Command => "Chown";
     }
 
-    /// <summary>`acl`: changes one rule where it is.</summary>
-    /// <param name="Edit">`u:ann=rwx`, `g:zp:+w-d`, `u:7=`…</param>
-    /// <param name="OfUser">`user.acl`, or `sys.acl`; null: a sudoer's is `sys.acl`, others' `user.acl`.</param>
-    /// <param name="Position">Where the rule is to be, from 1; null: where it is, a new one at the end.</param>
+    /// <summary>Edits one ACL rule in place (<c>acl</c>).</summary>
+    /// <param name="Edit">The change, such as <c>u:ann=rwx</c>, <c>g:zp:+w-d</c> or <c>u:7=</c>.</param>
+    /// <param name="OfUser">
+    /// True for <c>user.acl</c>, false for <c>sys.acl</c>. Null selects <c>sys.acl</c> for sudoers and <c>user.acl</c>
+    /// for other users.
+    /// </param>
+    /// <param name="Position">The rule's 1-based position, or null to keep it (new rules go last).</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record EditAcl(Head Head, string Path, string Edit, bool? OfUser, uint? Position) : IOwnershipRequest
     {
@@ -76,21 +74,21 @@ public static partial class GatewayProtocol
         string IRequest.Command => Removed.Length > 0 ? "AttrRm" : "AttrSet";
     }
 
-    /// <summary>`attr fold`: takes away what a directory has as its own although the linked one has the same.</summary>
+    /// <summary>Removes a directory's attributes that duplicate the linked directory's (<c>attr fold</c>).</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record FoldAttributes(Head Head, string Path) : IPathRequest
     {
         string IRequest.Command => "AttrSet";
     }
 
-    /// <summary>`attr ls` and `attr get`. Answered <see cref="AttributeList"/>.</summary>
+    /// <summary>Reads attributes (<c>attr ls</c>, <c>attr get</c>). Returns <see cref="AttributeList"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReadAttributes(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "AttrLs";
     }
 
-    /// <summary>`acl -l`. Answered <see cref="AclListing"/>.</summary>
+    /// <summary>Reads the ACLs (<c>acl -l</c>). The response is <see cref="AclListing"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ReadAcl(Head Head, string Path) : ILook, IPathRequest
     {
@@ -98,18 +96,18 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// What counts: own attributes, and those of the linked directory that are not there. `sys.*` only for those who
-    /// may change some of it.
+    /// Carries the effective attributes: the entry's own, plus those of the linked directory that it does not override.
+    /// <c>sys.*</c> attributes are included only for callers who may change some of them.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AttributeList(OpId Op, string Path, ImmutableSortedDictionary<string, string> Attributes)
         : IFinal;
 
-    /// <summary>Both texts with names in place of numbers; empty: there is none.</summary>
+    /// <summary>Carries the system and user ACLs, with names instead of ids. A missing ACL is empty.</summary>
     public sealed record AclListing(OpId Op, string Path, string Sys, string User) : IFinal;
 }
 
-/// <summary>The bytes of requests about mode, owner, rules and attributes. Requests: 1 head, 2 path.</summary>
+/// <summary>Serializes mode, owner, ACL and attribute requests. Field 1 is the header, field 2 the path.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayOwnershipWire
 {

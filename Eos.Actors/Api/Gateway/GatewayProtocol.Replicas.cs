@@ -5,58 +5,55 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-// Where the replicas of a file lie. Root only.
+// Requests that manage the replicas of a file. Root only.
 public static partial class GatewayProtocol
 {
     /// <summary>
-    /// Brings a file to the replicas that its layout wants: missing ones are made, superfluous and lost ones given up.
-    /// Root only. Answered <see cref="Arranged"/>.
+    /// Creates the replicas that a file's layout requires, and drops excess and lost ones. Root only. The response is
+    /// <see cref="Arranged"/>.
     /// </summary>
-    /// <param name="KeepsAll">No place is given up.</param>
+    /// <param name="KeepsAll">Whether to keep all existing locations.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record AdjustReplicas(Head Head, string Path, bool KeepsAll) : IPathRequest
     {
-        /// <summary>Filesystems that get no new replica.</summary>
+        /// <summary>The filesystems that must not receive a new replica.</summary>
         public ImmutableArray<FsId> Excluded { get; init; } = [];
 
         string IRequest.Command => "AdjustReplica";
     }
 
     /// <summary>
-    /// Lets filesystems read what they have of a file; bad replicas are made again. Root only. Answered
-    /// <see cref="Arranged"/>.
+    /// Reads the replicas of a file and repairs bad ones. Root only. The response is <see cref="Arranged"/>.
     /// </summary>
-    /// <param name="Fs">One of its places; null: all.</param>
+    /// <param name="Fs">The location to verify, or null for all.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record VerifyReplicas(Head Head, string Path, FsId? Fs) : IPathRequest
     {
-        /// <summary>See only whether they are there.</summary>
+        /// <summary>Whether to check only that the replicas exist.</summary>
         public bool Glance { get; init; }
 
-        /// <summary>
-        /// What of the bytes counts from now on: of the filesystem that is named, else of the first that serves.
-        /// </summary>
+        /// <summary>The metadata to correct from the specified replica, or from the first available one.</summary>
         public FstProtocol.Correction Corrects { get; init; }
 
-        /// <summary>Bytes a second that each filesystem reads at most; 0: as fast as it goes.</summary>
+        /// <summary>The max read rate of each filesystem in bytes per second, or 0 for no limit.</summary>
         public ulong Rate { get; init; }
 
         string IRequest.Command => "VerifyStripe";
     }
 
     /// <summary>
-    /// Makes a further replica of a file from the one on <paramref name="Source"/>. Root only. Answered
+    /// Copies the replica on <paramref name="Source"/> to another filesystem. Root only. The response is
     /// <see cref="Arranged"/>.
     /// </summary>
-    /// <param name="Moves">The source is given up when the new one is there.</param>
+    /// <param name="Moves">Whether to drop the source replica once the new one exists.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CopyReplica(Head Head, string Path, FsId Source, FsId Target, bool Moves) : IPathRequest
     {
         string IRequest.Command => Moves ? "MoveStripe" : "ReplicateStripe";
     }
 
-    /// <summary>Gives a file another layout; no byte is moved. Root only. What is null stays.</summary>
-    /// <param name="Type">As EOS's `-type`: the hexadecimal layout id to take type and block size from.</param>
+    /// <summary>Changes a file's layout without moving data. Null values stay unchanged. Root only.</summary>
+    /// <param name="Type">The layout id that supplies the type and block size, like EOS's <c>-type</c>.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ChangeLayout(Head Head, string Path, int? Stripes, LayoutId? Type, ChecksumType? Checksum)
         : IPathRequest
@@ -65,9 +62,8 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// Has the bytes of a file stored in another layout. It stays the same file, with its times, owner, attributes and
-    /// checksum; whoever writes it meanwhile wins. Root only. Answered <see cref="Arranged"/>; EBUSY while it is being
-    /// written.
+    /// Rewrites a file in another layout, keeping its id, times, owner, attributes and checksum. A concurrent write
+    /// wins. Root only. The response is <see cref="Arranged"/>, or EBUSY while the file is being written.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ConvertFile(Head Head, string Path, LayoutId Layout) : IPathRequest
@@ -75,39 +71,37 @@ public static partial class GatewayProtocol
         string IRequest.Command => "Convert";
     }
 
-    /// <summary>Gives up one place of a file. Root only.</summary>
+    /// <summary>Drops the replica of a file on one filesystem. Root only.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record DropReplica(Head Head, string Path, FsId Fs) : IPathRequest
     {
         string IRequest.Command => "DropStripe";
     }
 
-    // replies
 
-    /// <summary>What was ordered; it happens soon.</summary>
+    /// <summary>Lists the replica work that was scheduled and will run shortly.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Arranged(OpId Op, ImmutableArray<ReplicaWork> Work) : IFinal;
 
-    // values
 
-    /// <param name="Source">Of a replica to be made: where its bytes are.</param>
+    /// <param name="Source">The filesystem to copy from, if a replica is to be created.</param>
     public readonly record struct ReplicaWork(ReplicaDeed Deed, FsId Fs, FsId? Source)
     {
-        /// <summary>Of work that is not done yet: its service and file, as `eos service queue` takes them.</summary>
+        /// <summary>The service and file of a pending job, in the form that <c>eos service queue</c> takes.</summary>
         public string? Job { get; init; }
 
-        /// <summary>Of work that no job sees through: why it is not done. Null: it is.</summary>
+        /// <summary>The reason why the work is unfinished if no job will complete it; otherwise null.</summary>
         public string? Unfinished { get; init; }
     }
 
-    /// <summary>What is done with a replica. Append only.</summary>
+    /// <summary>An action on a replica. New values may only be appended.</summary>
     public enum ReplicaDeed
     {
         Make = 1,
         Drop = 2,
         Verify = 3,
 
-        /// <summary>Make, and give up the source.</summary>
+        /// <summary>Creates the replica, then drops the source.</summary>
         Move = 4,
     }
 }

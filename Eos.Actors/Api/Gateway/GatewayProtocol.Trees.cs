@@ -5,37 +5,37 @@ using Eos.Kernel;
 
 namespace Eos.Gateway;
 
-// What is said of whole trees. A walk may take hours: it goes on as long as its client takes what it is given, at most
-// some parts ahead, and ends when the client falls silent. It is made in a fixed order, so one that was cut off is
-// taken up after the last path that arrived.
+// Requests on whole trees. A walk may take hours. It runs at most a few parts ahead of the client's acknowledgements,
+// and stops if the client stops responding. Its order is fixed, so an interrupted walk resumes after the last path
+// received.
 public static partial class GatewayProtocol
 {
     /// <summary>
-    /// Removes a directory with all below it, or one file. Not atomic: what can't be removed is told and stays.
-    /// Answered <see cref="TreeDone"/>.
+    /// Removes a directory tree or a single file. Not atomic: entries that cannot be removed are reported and remain.
+    /// The response is <see cref="TreeDone"/>.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record RemoveTree(Head Head, string Path) : IPathRequest
     {
-        /// <summary>Root's wish to pass by the recycle bin.</summary>
+        /// <summary>Whether to bypass the recycle bin. Root only.</summary>
         public bool IsForced { get; init; }
 
-        /// <summary>A sudoer's wish that no event of a workflow comes of it.</summary>
+        /// <summary>Whether to suppress workflow events. Sudoers only.</summary>
         internal bool SkipsWorkflows { get; init; }
 
-        /// <summary>Only asks whether all of it may be removed. Nothing is changed.</summary>
+        /// <summary>Whether to only check that the whole tree may be removed, without changing anything.</summary>
         internal bool IsTrial { get; init; }
 
-        /// <summary>S3 versions stay even if their whole bucket is in the tree.</summary>
+        /// <summary>Whether S3 versions are kept even if the tree contains their whole bucket.</summary>
         internal bool KeepsHistory { get; init; }
 
         string IRequest.Command => "RmTree";
     }
 
     /// <summary>
-    /// Finds what is below a path and fits, in the order of a walk by names. Answered <see cref="TreeDone"/>.
+    /// Finds the matching entries below a path, depth-first in name order. The response is <see cref="TreeDone"/>.
     /// </summary>
-    /// <param name="After">Go on after this path, which an earlier part ended with; empty: from the beginning.</param>
+    /// <param name="After">The last path of an earlier part to resume after, or empty to start.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Find(Head Head, string Path, string After, FindQuery Query) : ILook, IPathRequest
     {
@@ -43,38 +43,37 @@ public static partial class GatewayProtocol
     }
 
     /// <summary>
-    /// Walks everything and compares it with what is said of it elsewhere; each difference is a fault. Root only.
-    /// Answered <see cref="TreeDone"/>.
+    /// Cross-checks all namespace records and reports each inconsistency as a fault. Root only. The response is
+    /// <see cref="TreeDone"/>.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record CheckNamespace(Head Head) : IInstanceRequest
     {
-        /// <summary>Go on after this <see cref="TreePart.At"/> of an earlier run; empty: from the beginning.</summary>
+        /// <summary>The <see cref="TreePart.At"/> of an earlier run to resume after, or empty to start.</summary>
         internal string After { get; init; } = "";
 
         string IRequest.Command => "CheckNamespace";
     }
 
     /// <summary>
-    /// Whether a request is about a whole tree: it goes on by itself, so a client that wants no more of it has to say
-    /// so.
+    /// Checks whether a request walks a whole tree. A client that stops reading must abandon such a request.
     /// </summary>
     public static bool IsWalk(IRequest request) =>
         request is RemoveTree or Find or CheckNamespace or IOwnershipRequest { Recursive: true };
 
-    /// <summary>The client has taken all parts up to this one.</summary>
+    /// <summary>Acknowledges that the client has consumed all parts up to this sequence number.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Acknowledge(OpId Op, OpId Run, uint Sequence);
 
-    /// <summary>The client wants no more of this operation.</summary>
+    /// <summary>Cancels a tree walk whose results the client no longer needs.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Abandon(OpId Op);
 
-    /// <summary>A part of a walk.</summary>
-    /// <param name="Run">Another one than before: the walk was begun again, elsewhere or later.</param>
-    /// <param name="Sequence">1, 2 and so on within a run.</param>
-    /// <param name="At">What the walk had reached: <see cref="Find.After"/> of one that goes on from here.</param>
-    /// <param name="Files">Found or done since the run began.</param>
+    /// <summary>Carries one batch of results of a tree walk.</summary>
+    /// <param name="Run">The id of the run. It changes when the walk restarts, on any gateway.</param>
+    /// <param name="Sequence">The number of the part within the run, starting at 1.</param>
+    /// <param name="At">The position reached. Pass it as <see cref="Find.After"/> to resume.</param>
+    /// <param name="Files">The number of files found or processed since the run began.</param>
     public sealed record TreePart(
         OpId Op,
         OpId Run,
@@ -86,33 +85,33 @@ public static partial class GatewayProtocol
         ImmutableArray<TreeFault> Faults
     ) : IReply;
 
-    /// <summary>The walk is done.</summary>
-    /// <param name="Faults">How often something failed; the first errno says why.</param>
+    /// <summary>Indicates that a tree walk has finished.</summary>
+    /// <param name="Faults">The number of failures. <paramref name="First"/> is the errno of the first.</param>
     public sealed record TreeDone(OpId Op, ulong Files, ulong Directories, ulong Faults, Errno First) : IMade
     {
-        /// <summary>What was removed lies in the recycle bin under this key; empty: it does not.</summary>
+        /// <summary>The recycle bin key of the removed tree, or empty if it was not recycled.</summary>
         public string RestoreKey { get; init; } = "";
 
         public string Warning { get; init; } = "";
     }
 
-    /// <summary>One entry that was found. Records are there if they were asked for.</summary>
-    /// <param name="Target">Of a link: where it points.</param>
+    /// <summary>Describes an entry that a search has found. The records are set only if requested.</summary>
+    /// <param name="Target">The target of a symbolic link.</param>
     public sealed record TreeRow(string Path, EntryKind Kind, string Target)
     {
         public FileRecord? File { get; init; }
         public DirectoryRecord? Directory { get; init; }
 
-        /// <summary>Of a directory's own entries.</summary>
+        /// <summary>The totals of a directory's direct entries.</summary>
         public DirectoryCounts Counts { get; init; }
 
-        /// <summary>Of all below a directory.</summary>
+        /// <summary>The totals of the whole tree below a directory.</summary>
         public TreeCounts Tree { get; init; }
 
-        /// <summary>The directory that a file is in.</summary>
+        /// <summary>The directory that contains a file.</summary>
         public DirectoryId Parent { get; init; }
 
-        /// <summary>Filesystems that were told to delete a file and have not said that they have.</summary>
+        /// <summary>The filesystems that were ordered to delete the file and have not confirmed it yet.</summary>
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
     }
 
@@ -129,13 +128,13 @@ public static partial class GatewayProtocol
         public bool Files { get; init; } = true;
         public bool Directories { get; init; } = true;
 
-        /// <summary>How far down; 0: the path alone; null: to the ground.</summary>
+        /// <summary>The max depth to search: 0 for only the path itself, or null for no limit.</summary>
         public uint? MaxDepth { get; init; }
 
-        /// <summary>What is told of each.</summary>
+        /// <summary>The amount of information to return for each entry.</summary>
         public FindDetail Detail { get; init; }
 
-        /// <summary>A regular expression that some part of the name fits; empty: any name.</summary>
+        /// <summary>A regular expression that must match part of the name, or empty for any name.</summary>
         public string Name { get; init; } = "";
 
         public uint? Uid { get; init; }
@@ -143,7 +142,7 @@ public static partial class GatewayProtocol
         public uint? Gid { get; init; }
         public uint? NotGid { get; init; }
 
-        /// <summary>Permission bits. Up to 0777 only those are compared.</summary>
+        /// <summary>The mode to match. For values up to 0777, only the lowest nine bits are compared.</summary>
         public uint? Mode { get; init; }
 
         public uint? NotMode { get; init; }
@@ -152,38 +151,38 @@ public static partial class GatewayProtocol
         public Instant? ModifiedBefore { get; init; }
         public Instant? ModifiedAfter { get; init; }
 
-        /// <summary>Has this attribute; empty: whatever it has.</summary>
+        /// <summary>The key of an attribute that entries must have, or empty for no such filter.</summary>
         public string Attribute { get; init; } = "";
 
-        /// <summary>With this value; `*`: any.</summary>
+        /// <summary>The value that <see cref="Attribute"/> must have, or <c>*</c> for any value.</summary>
         public string Value { get; init; } = "*";
 
-        /// <summary>Files without a byte.</summary>
+        /// <summary>Whether to match only empty files.</summary>
         public bool Empty { get; init; }
 
-        /// <summary>Files with replicas in several groups.</summary>
+        /// <summary>Whether to match only files with replicas in several groups.</summary>
         public bool MixedGroups { get; init; }
 
-        /// <summary>Files with more or fewer replicas than their layout wants.</summary>
+        /// <summary>Whether to match only files with more or fewer replicas than their layout requires.</summary>
         public bool WrongStripes { get; init; }
 
-        /// <summary>Access rules that can't be read.</summary>
+        /// <summary>Whether to match only entries whose ACLs cannot be parsed.</summary>
         public bool FaultyAcl { get; init; }
 
-        /// <summary>Versions of files are passed over.</summary>
+        /// <summary>Whether to skip file versions.</summary>
         public bool SkipVersions { get; init; }
     }
 
-    /// <summary>What is told of each entry that is found. Append only.</summary>
+    /// <summary>Specifies what a search returns for each entry. New values may only be appended.</summary>
     public enum FindDetail
     {
-        /// <summary>Its path.</summary>
+        /// <summary>Only the path.</summary>
         Paths = 0,
 
-        /// <summary>All that is known of it.</summary>
+        /// <summary>The full metadata.</summary>
         Records = 1,
 
-        /// <summary>Nothing: they are counted.</summary>
+        /// <summary>Nothing; the entries are only counted.</summary>
         Counts = 2,
     }
 }

@@ -17,13 +17,13 @@ namespace Eos.Gateway;
 /// </summary>
 public static partial class GatewayProtocol
 {
-    /// <summary>Where the gateway is registered with the cluster-client receptionist.</summary>
+    /// <summary>The actor path under which the gateway is registered with the cluster client receptionist.</summary>
     public const string Path = "/user/gateway";
 
-    /// <summary>Among the query keys of an upload: the modification time that the file gets.</summary>
+    /// <summary>The upload query key that sets the file's modification time.</summary>
     public const string ModifiedOption = "eos.mtime";
 
-    /// <summary>No query keys.</summary>
+    /// <summary>An empty set of query parameters.</summary>
     public static readonly ImmutableSortedDictionary<string, string> NoOptions = ImmutableSortedDictionary.Create<
         string,
         string
@@ -37,43 +37,40 @@ public static partial class GatewayProtocol
     {
         public static readonly Claim Nobody = new(99, 99, "nobody", "localhost", "");
 
-        /// <summary>As whom it wants to act; null: as itself.</summary>
+        /// <summary>The id of the role that the caller requests to act as, or null for its own identity.</summary>
         public uint? RoleUid { get; init; }
 
         /// <inheritdoc cref="RoleUid"/>
         public uint? RoleGid { get; init; }
 
-        /// <summary>The text of a token (EOSAUTHZ); empty: none.</summary>
+        /// <summary>An access token (EOSAUTHZ), or empty if there is none.</summary>
         public string Token { get; init; } = "";
 
-        /// <summary>A key that stands for a user; empty: none.</summary>
+        /// <summary>A key that maps to a user, or empty if there is none.</summary>
         public string Key { get; init; } = "";
 
         /// <summary>
-        /// The signed word of an endpoint of a node that has seen who the caller is: counts instead of
-        /// what is claimed. Empty: none.
+        /// A signed ticket from the endpoint that authenticated the caller, or empty. The ticket overrides the stated
+        /// identity.
         /// </summary>
         public string Ticket { get; init; } = "";
 
         /// <summary>
-        /// By what endpoint the caller comes that has no ticket, and is believed nothing: `unix`, `http`. Empty: it
-        /// holds
-        /// the client key, which is a credential.
+        /// The endpoint (<c>unix</c>, <c>http</c>) of a caller without a ticket, whose stated identity is not trusted.
+        /// Empty if the caller is authenticated by the client key.
         /// </summary>
         public string Door { get; init; } = "";
 
-        /// <summary>Why it asks, for the logbook; empty: it does not say, and nothing is written there.</summary>
+        /// <summary>The reason for the request, for the logbook. If empty, no logbook entry is written.</summary>
         public string Comment { get; init; } = "";
 
-        /// <summary>The locks of WebDAV that it holds, with blanks between.</summary>
+        /// <summary>The space-separated ids of the WebDAV locks that the caller holds.</summary>
         internal string LockIds { get; init; } = "";
 
-        /// <summary>`user:password`, which counts instead of any other credential. Empty: none.</summary>
+        /// <summary>A <c>user:password</c> pair that overrides all other credentials, or empty.</summary>
         internal string Login { get; init; } = "";
 
-        /// <summary>
-        /// The grant of S3 that would allow the request. Null: only the caller's own permissions count.
-        /// </summary>
+        /// <summary>The S3 grant that would allow the request, or null if only the caller's rights apply.</summary>
         internal Api.GrantQuery? Grant { get; init; }
     }
 
@@ -83,10 +80,10 @@ public static partial class GatewayProtocol
     /// </summary>
     public sealed record Head(OpId Op, ulong AnsweredBelow, Claim Claim)
     {
-        /// <summary>What the client means by paths of the request, or by the directories of their last names.</summary>
+        /// <summary>The entries that the request's paths, or their parent directories, must resolve to.</summary>
         internal ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
 
-        /// <summary>The open file that the request is about; null: it is about a path.</summary>
+        /// <summary>The open file that the request refers to, or null if it refers to a path.</summary>
         internal Api.OpenHandle? Open { get; init; }
     }
 
@@ -95,14 +92,14 @@ public static partial class GatewayProtocol
     {
         Head Head { get; }
 
-        /// <summary>Its name in statistics, in rules of access and in the logbook: EOS's, if EOS has one.</summary>
+        /// <summary>The name used in statistics, access rules and the logbook. It matches EOS's, if any.</summary>
         string Command { get; }
 
-        /// <summary>What the logbook says of it, in order.</summary>
+        /// <summary>The ordered key-value pairs that describe the request in the logbook.</summary>
         ImmutableArray<(string Key, string Text)> Subject { get; }
     }
 
-    /// <summary>A request about one path.</summary>
+    /// <summary>A request that refers to one path.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IPathRequest : IRequest
     {
@@ -111,11 +108,10 @@ public static partial class GatewayProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", Path)];
     }
 
-    /// <summary>A request that changes nothing.</summary>
+    /// <summary>A read-only request.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface ILook : IRequest;
 
-    // replies
 
     public interface IReply
     {
@@ -125,7 +121,9 @@ public static partial class GatewayProtocol
     /// <summary>Represents the final response to a request, which ends the exchange for its operation.</summary>
     public interface IFinal : IReply;
 
-    /// <summary>A change was made. Its warning says what keeps it from having its effect now; empty: nothing.</summary>
+    /// <summary>
+    /// A response to a successful change. The warning, unless empty, explains why the change cannot take effect yet.
+    /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IMade : IFinal
     {

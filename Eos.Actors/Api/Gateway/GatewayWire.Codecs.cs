@@ -4,7 +4,6 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>What requests and replies are made of.</summary>
 public static partial class GatewayWire
 {
     private static readonly Shape<Claim> ClaimCodec = new(

@@ -4,7 +4,6 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The bytes of replies.</summary>
 public static partial class GatewayWire
 {
     internal static readonly Shape<Redirect> RedirectCodec = new("redirect", WriteRedirect, ReadRedirect);

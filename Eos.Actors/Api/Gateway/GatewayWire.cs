@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The bytes of what clients and gateways say to each other. Requests: 1 head. Replies: 1 operation.</summary>
+/// <summary>Serializes gateway messages. Field 1 is a request's header or a response's operation id.</summary>
 public static partial class GatewayWire
 {
     public static IEnumerable<Manifest> Manifests => [.. Requests, .. Replies];

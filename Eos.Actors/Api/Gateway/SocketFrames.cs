@@ -6,33 +6,33 @@ using Eos.Gateway;
 namespace Eos.Api;
 
 /// <summary>
-/// What goes through the Unix socket of a node, in both directions: frames of a length (4 bytes, little-endian, of the
-/// rest), the length of the manifest (1 byte), the manifest, and the message. A frame without a manifest is a ticket
-/// (<see cref="GatewayProtocol.Claim.Ticket"/>), which the node sends when somebody connects, before it expires, and
-/// when the client sends such a frame, as it does to learn whether the node lives.
+/// Encodes the frames on a node's Unix socket, in both directions: the length of the rest (4 bytes, little-endian), the
+/// manifest length (1 byte), the manifest and the message. A frame without a manifest carries a ticket
+/// (<see cref="GatewayProtocol.Claim.Ticket"/>). The node sends one on connect, before the ticket expires, and in reply
+/// to such a frame, which clients send as a ping.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SocketFrames
 {
-    /// <summary>The largest frame; that of remoting.</summary>
+    /// <summary>The max frame size in bytes, the same as for remoting.</summary>
     public const int Most = 4 << 20;
 
-    /// <summary>What stands before the manifest.</summary>
+    /// <summary>The size of the frame header, which precedes the manifest, in bytes.</summary>
     public const int HeaderSize = 5;
 
-    /// <summary>Where the HTTP ports of a node speak the same in a WebSocket.</summary>
+    /// <summary>The HTTP path at which a node serves the same frames over a WebSocket.</summary>
     internal const string HttpPath = "/client";
 
-    /// <summary>Its header: what requests name as their <see cref="GatewayProtocol.Claim.Door"/>.</summary>
+    /// <summary>The handshake header with the value for <see cref="GatewayProtocol.Claim.Door"/>.</summary>
     internal const string ProtocolHeader = "X-Eos-Protocol";
 
-    /// <summary>Its header: why the caller's credential is ignored, escaped as in a URL.</summary>
+    /// <summary>The handshake header with the URL-escaped reason for rejecting the caller's credentials.</summary>
     internal const string RefusalHeader = "X-Eos-Refusal";
 
-    /// <summary>Tells a client behind a reverse proxy to reach the data ports through this node.</summary>
+    /// <summary>The header that directs a client behind a reverse proxy to tunnel data through this node.</summary>
     internal const string TunnelHeader = "X-Eos-Tunnel";
 
-    /// <summary>With this parameter, `HOST:PORT`, the WebSocket carries a connection to that data port.</summary>
+    /// <summary>The query key that turns the WebSocket into a tunnel to the data port <c>HOST:PORT</c>.</summary>
     internal const string TunnelQuery = "data";
 
     public static byte[] Encode(object message) =>
@@ -42,11 +42,11 @@ public static class SocketFrames
 
     public static byte[] OfTicket(string ticket) => Write([], Encoding.ASCII.GetBytes(ticket));
 
-    /// <summary>The next message, or the text of a ticket; null: the other end has closed.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no frame, or of no message of ours.</exception>
+    /// <summary>Reads the next message or ticket. Returns null if the peer has closed the connection.</summary>
+    /// <exception cref="InvalidDataException">The frame is malformed or has an unknown manifest.</exception>
     public static Task<object?> ReadAsync(Stream stream, CancellationToken cancel) => ReadAsync(stream, Most, cancel);
 
-    /// <summary>The same of a sender whose frames may have so many bytes.</summary>
+    /// <summary>Reads the next message or ticket, rejecting frames longer than <c>max</c> bytes.</summary>
     internal static async Task<object?> ReadAsync(Stream stream, int max, CancellationToken cancel)
     {
         var header = new byte[HeaderSize];
@@ -67,8 +67,8 @@ public static class SocketFrames
         return ReadRest(rest, manifest);
     }
 
-    /// <summary>The length of what follows the header, and of the manifest in it.</summary>
-    /// <exception cref="InvalidDataException">No frame begins so.</exception>
+    /// <summary>Returns the length of the data after the header, and the length of the manifest in it.</summary>
+    /// <exception cref="InvalidDataException">The header is invalid.</exception>
     public static (int Length, int Manifest) ReadHeader(ReadOnlySpan<byte> header)
     {
         var length = BinaryPrimitives.ReadInt32LittleEndian(header) - 1;
@@ -78,8 +78,8 @@ public static class SocketFrames
             : throw new InvalidDataException($"a frame of {length} bytes");
     }
 
-    /// <summary>The message, or the text of a ticket.</summary>
-    /// <exception cref="InvalidDataException">It is no message of ours.</exception>
+    /// <summary>Decodes the message or ticket that follows a frame header.</summary>
+    /// <exception cref="InvalidDataException">The manifest is unknown or the message is malformed.</exception>
     public static object ReadRest(byte[] rest, int manifest)
     {
         if (manifest == 0)

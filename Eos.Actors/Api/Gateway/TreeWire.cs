@@ -5,7 +5,6 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The bytes of what is said of whole trees.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class GatewayWire
 {

@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// The ids of the appends of mounts to a file, with commas between: the most recent ones as `OFFSET:MARK`, and the last
-/// one of each mount as `mMOUNT:MARK`. A mount whose connection broke finds out by them whether its append is stored.
+/// Tracks the appends of mounts to a file as a comma-separated list: the most recent ones as <c>OFFSET:MARK</c>, and
+/// each mount's last one as <c>mMOUNT:MARK</c>. After a lost connection, a mount checks the list for its append.
 /// </summary>
 internal static class AppendMarks
 {
@@ -13,7 +13,7 @@ internal static class AppendMarks
 
     public static ulong Of(OpenId open) => BitConverter.ToUInt64(open.Op.Client.ToByteArray(), 8) + open.Op.Number;
 
-    /// <param name="byMount">The mount has a ticket for the file, so all nodes know marks of mounts.</param>
+    /// <param name="byMount">Whether the mount has a ticket, which implies that all nodes support mount marks.</param>
     public static string Add(string marks, ulong offset, OpenId open, bool byMount)
     {
         var (offsets, mounts) = Split(marks);
@@ -28,8 +28,8 @@ internal static class AppendMarks
         );
     }
 
-    /// <summary>Whether the append with this mark is stored; null: too many others have followed to tell.</summary>
-    /// <param name="mount">Null: the append had no ticket.</param>
+    /// <summary>Checks whether an append was stored. Returns null if its mark may have been evicted.</summary>
+    /// <param name="mount">The id of the mount, or null if the append had no ticket.</param>
     public static bool? Tell(string marks, ulong offset, ulong mark, ulong? mount)
     {
         var (offsets, mounts) = Split(marks);

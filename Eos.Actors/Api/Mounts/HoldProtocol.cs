@@ -6,31 +6,31 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>What a mount tells the instance about an open file. Append only.</summary>
+/// <summary>The event that a mount reports for an open file. New values may only be appended.</summary>
 internal enum HoldKind
 {
     /// <summary>A client is opening the file, so another mount's delegation must end.</summary>
     Recall = 0,
 
-    /// <summary>The same, and the file's bytes are kept until the first renewal.</summary>
+    /// <summary>Like <see cref="Recall"/>, but also retains the file's data until the first renewal.</summary>
     Open = 1,
 
     /// <summary>The file is still open. This also extends the mount's delegation.</summary>
     Renew = 2,
 
-    /// <summary>The mount wants to buffer writes.</summary>
+    /// <summary>The mount requests a delegation in order to buffer writes.</summary>
     Delegate = 3,
 
-    /// <summary>The mount gives its delegation back.</summary>
+    /// <summary>The mount returns its delegation.</summary>
     Return = 4,
 
     /// <summary>The mount no longer has the file open.</summary>
     Close = 5,
 }
 
-/// <summary>Names an open file in a request, which then needs neither the file's name nor its permissions.</summary>
-/// <param name="Ticket">From <see cref="HoldProtocol.FileHeld"/>. An invalid one is ignored.</param>
-/// <param name="File">The id that the file had last.</param>
+/// <summary>Identifies an open file in a request, so that neither its name nor its permissions matter.</summary>
+/// <param name="Ticket">The ticket from <see cref="HoldProtocol.FileHeld"/>. An invalid ticket is ignored.</param>
+/// <param name="File">The last known id of the file.</param>
 internal sealed record OpenHandle(string Ticket, FileId File)
 {
     public static readonly Shape<OpenHandle> Codec = new(
@@ -51,19 +51,17 @@ internal sealed record OpenHandle(string Ticket, FileId File)
         }
     );
 
-    /// <summary>What an upload sets with its commit, if the caller may change the mode. Null: nothing.</summary>
+    /// <summary>The settings that an upload applies at commit if the caller may change the mode, or null.</summary>
     public FileSettings? Settings { get; init; }
 
-    /// <summary>
-    /// Ranges that an upload fills with zeros, or that an update leaves alone, as <see cref="Holes"/>.
-    /// </summary>
+    /// <summary>The ranges that an upload zero-fills or an update skips, in <see cref="Holes"/> format.</summary>
     public string Unwritten { get; init; } = "";
 
-    /// <summary>The mount has created the file and sent no bytes for it, so the upload may take its id.</summary>
+    /// <summary>Whether the mount created the file and has sent no data, so the upload may reuse its id.</summary>
     public bool IsFirstUpload { get; init; }
 }
 
-/// <summary>Attributes that a program has set while it was writing a new file. Null: that one stays.</summary>
+/// <summary>The attributes that a program set while writing a new file. Null values stay unchanged.</summary>
 internal sealed record FileSettings(uint? Mode, Instant? Accessed)
 {
     public static readonly Shape<FileSettings> Codec = new(
@@ -84,12 +82,12 @@ internal sealed record FileSettings(uint? Mode, Instant? Accessed)
         };
 }
 
-/// <summary>How mounts keep the <see cref="OpenState"/> of files. Nodes accept it from format 5 on.</summary>
+/// <summary>The requests with which mounts maintain a file's <see cref="OpenState"/>. Requires format 5.</summary>
 internal static class HoldProtocol
 {
-    /// <summary>Answered <see cref="FileHeld"/>. ESTALE: the file is gone. EIO: the mount is fenced.</summary>
-    /// <param name="Needs">Checked, unless the request's ticket has them.</param>
-    /// <param name="HasChanges">The mount has buffered changes. Without any, it is no longer fenced.</param>
+    /// <summary>Returns <see cref="FileHeld"/>, ESTALE if the file is gone, or EIO if the mount is fenced.</summary>
+    /// <param name="Needs">The rights to check, unless the request's ticket already grants them.</param>
+    /// <param name="HasChanges">Whether the mount has buffered changes. If not, its fence is lifted.</param>
     public sealed record HoldFile(Head Head, string Path, ulong Inode, HoldKind Kind, Rights Needs, bool HasChanges)
         : ILook,
             IPathRequest
@@ -97,30 +95,28 @@ internal static class HoldProtocol
         string IRequest.Command => "HoldFile";
     }
 
-    /// <param name="Ticket">Proves to later requests that the caller has opened the file.</param>
-    /// <param name="Rights">What the ticket allows. Other requests are checked each time.</param>
+    /// <param name="Ticket">Proves in later requests that the caller has opened the file.</param>
+    /// <param name="Rights">The rights that the ticket grants. Other rights are checked on each request.</param>
     public sealed record FileHeld(OpId Op, Entry Entry, string Ticket, Rights Rights) : IFinal
     {
         public bool IsDelegated { get; init; }
 
-        /// <summary>The size up to which the owner's quota lets the file grow; null: any, or not requested.</summary>
+        /// <summary>The max file size that the owner's quota allows, or null if unlimited or not queried.</summary>
         public ulong? MaxSize { get; init; }
 
-        /// <summary>
-        /// The size up to which the ticket guarantees a commit; null: it guarantees none, or needs not.
-        /// </summary>
+        /// <summary>The file size up to which the ticket guarantees a commit, or null if not applicable.</summary>
         public ulong? Granted { get; init; }
 
-        /// <summary>Bytes that an upload replaces stay, so they count toward both sizes.</summary>
+        /// <summary>Whether replaced data is kept as a version and so counts toward both size limits.</summary>
         public bool KeepsVersions { get; init; }
 
-        /// <summary>The caller may send <see cref="FileSettings"/> with an upload.</summary>
+        /// <summary>Whether the caller may send <see cref="FileSettings"/> with an upload.</summary>
         public bool TakesSettings { get; init; }
 
-        /// <summary>The path of the request no longer leads to the file.</summary>
+        /// <summary>Whether the path in the request no longer leads to the file.</summary>
         public bool HasMoved { get; init; }
 
-        /// <summary>The file was removed or replaced, and can only be read.</summary>
+        /// <summary>Whether the file was removed or replaced and can only be read.</summary>
         public bool IsRemoved { get; init; }
     }
 

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Eos.Api;
 
 /// <summary>
-/// Ranges of a file that nobody has written, in order, as `START-END,…` in hexadecimal. Only the largest are kept, so
-/// other ranges may be zeros too.
+/// Tracks the unwritten ranges of a file as an ordered list, <c>START-END,…</c> in hexadecimal. Only the largest ranges
+/// are kept, so other ranges may contain zeros too.
 /// </summary>
 internal static class Holes
 {
@@ -13,11 +13,11 @@ internal static class Holes
 
     private const long BlockSize = 4096;
 
-    /// <summary>What a mount says of a commit. It can mislead only the readers of a file that it may write.</summary>
+    /// <summary>Normalizes the holes that a mount reports. Wrong ones affect only a file it may write anyway.</summary>
     public static string Accept(OpenHandle? handle) =>
         handle?.Unwritten is { Length: <= MaxText } text ? Format(Parse(text)) : "";
 
-    /// <returns>Nothing, unless the text is well-formed.</returns>
+    /// <returns>The ranges, or an empty list if the text is malformed.</returns>
     public static List<(long Start, long End)> Parse(string text)
     {
         var holes = new List<(long Start, long End)>();
@@ -42,7 +42,7 @@ internal static class Holes
                 : null;
     }
 
-    /// <summary>All that lies outside these ranges, which are in order.</summary>
+    /// <summary>Returns the holes outside the written ranges, which must be in order.</summary>
     public static string Between(IEnumerable<(long Start, long End)> written)
     {
         var gaps = new List<(long, long)>();
@@ -56,9 +56,7 @@ internal static class Holes
         return Format(gaps.Append((at, long.MaxValue)));
     }
 
-    /// <summary>
-    /// The holes of a file after a change that has left the <paramref name="unwritten"/> ranges alone.
-    /// </summary>
+    /// <summary>Returns the holes that remain after an update that skipped the <c>unwritten</c> ranges.</summary>
     public static string After(string holes, ulong oldSize, string unwritten, ulong newSize)
     {
         if (unwritten.Length == 0)

@@ -7,26 +7,26 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Api;
 
 /// <summary>
-/// How a mount keeps leases at its node. A lease on a directory covers its attributes, names and files, and is recalled
-/// by their next change. Changes are counted by the node: a position is such a count.
+/// Defines how a mount maintains leases at its node. A directory lease covers the attributes, names and files, and is
+/// recalled when they change. The node counts changes; a position is a value of that counter.
 /// </summary>
 internal static class LeaseProtocol
 {
-    /// <summary>The most leases that one renewal or its answer names in a list.</summary>
+    /// <summary>The max number of leases in one list of a renewal or its response.</summary>
     public const int MaxInMessage = 2000;
 
-    /// <summary>Stands for the configuration of the instance, whose changes recall this lease.</summary>
+    /// <summary>The id of the lease on the instance configuration, recalled when that changes.</summary>
     public const ulong Configuration = 0;
 
-    /// <summary>A mount relies on binding leases for so long after the time up to which it knows all changes.</summary>
+    /// <summary>How long a mount trusts binding leases past the time up to which it has all changes.</summary>
     public static readonly TimeSpan BindingTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>The mount knows a directory as it was at this position, or later.</summary>
+    /// <summary>A lease on a directory whose cached state is from position <c>Since</c> or later.</summary>
     public sealed record Lease(ulong Directory, ulong Since);
 
-    /// <param name="Place">The directory of the instance, and the folder in which it shows.</param>
-    /// <param name="Epoch">That of the last answer. In another epoch, nothing is taken or given up.</param>
-    /// <param name="Number">One more than that of the last renewal that was answered.</param>
+    /// <param name="Place">The mounted directory and its local mount point.</param>
+    /// <param name="Epoch">The epoch of the last response. On a mismatch, no lease is taken or released.</param>
+    /// <param name="Number">The number of the last acknowledged renewal, plus one.</param>
     public sealed record Renewal(
         ulong Mount,
         string Place,
@@ -36,27 +36,27 @@ internal static class LeaseProtocol
         ImmutableArray<ulong> GivenUp
     )
     {
-        /// <summary>The mount confirms recalls at once, and asks for <see cref="Terms.IsBinding"/>.</summary>
+        /// <summary>Whether the mount confirms recalls at once and requests <see cref="Terms.IsBinding"/>.</summary>
         public bool Binds { get; init; }
     }
 
-    /// <param name="Epoch">With a new one, all leases end. 0: there are none now.</param>
-    /// <param name="Lag">Changes that were stored so long ago, or later, may not be counted yet.</param>
+    /// <param name="Epoch">The lease epoch. A new epoch ends all leases; 0 means that none are granted.</param>
+    /// <param name="Lag">The max age of stored changes that may not be counted yet.</param>
     public sealed record Terms(ulong Epoch, ulong Position, TimeSpan Lag, ImmutableArray<ulong> Recalled)
     {
         public static readonly Terms None = new(0, 0, TimeSpan.Zero, []);
 
-        /// <summary>Why an administrator ends the mount; empty: he does not.</summary>
+        /// <summary>The reason why an administrator evicts the mount, or empty if it is not evicted.</summary>
         public string Eviction { get; init; } = "";
 
-        /// <summary>No change under a lease is acknowledged before the mount has confirmed its recall.</summary>
+        /// <summary>Whether a change under a lease is acknowledged only after the mount confirms the recall.</summary>
         public bool IsBinding { get; init; }
 
-        /// <summary>A change waits for the next renewal, which confirms this answer.</summary>
+        /// <summary>Whether a change is waiting for the next renewal to confirm this response.</summary>
         public bool IsAwaited { get; init; }
     }
 
-    /// <summary>Answered <see cref="Renewed"/>.</summary>
+    /// <summary>Renews a mount's leases. The response is <see cref="Renewed"/>.</summary>
     public sealed record Renew(Head Head, Renewal Renewal) : ILook
     {
         string IRequest.Command => "Leases";
@@ -64,7 +64,7 @@ internal static class LeaseProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
 
-    /// <summary>Answered <see cref="Done"/> when a change waits for the mount, else soon with ETIMEDOUT.</summary>
+    /// <summary>Returns <see cref="Done"/> when a change waits for the mount, or ETIMEDOUT after a while.</summary>
     public sealed record AwaitRecall(Head Head, ulong Mount) : ILook
     {
         string IRequest.Command => "Leases";
@@ -74,7 +74,7 @@ internal static class LeaseProtocol
 
     public sealed record Renewed(OpId Op, Terms Terms) : IFinal
     {
-        /// <summary>All nodes serve <see cref="HoldProtocol"/>.</summary>
+        /// <summary>Whether all nodes support <see cref="HoldProtocol"/>.</summary>
         public bool HasOpenState { get; init; }
     }
 

@@ -7,12 +7,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Api;
 
 /// <summary>
-/// What only mounts ask of a gateway, and its bytes. A symbolic link at the end of a path is itself; a hard link is
-/// its file.
+/// Defines and serializes the gateway requests that only mounts send. A symbolic link at the end of a path is not
+/// followed, but a hard link resolves to its file.
 /// </summary>
 internal static class MountProtocol
 {
-    /// <summary>The bits of `access(2)`.</summary>
+    /// <summary>The permission bits of <c>access(2)</c>.</summary>
     [Flags]
     public enum Rights
     {
@@ -23,38 +23,38 @@ internal static class MountProtocol
     }
 
     /// <summary>
-    /// Answered <see cref="Status"/>, with the path that has no links. By its number, a version or a file in a recycle
-    /// bin is not found.
+    /// Looks up an entry and returns <see cref="Status"/> with links in the path resolved. A lookup by id does not find
+    /// versions or files in a recycle bin.
     /// </summary>
-    /// <param name="Needs">EACCES unless the caller has these rights.</param>
+    /// <param name="Needs">The rights that the caller must have, or the request fails with EACCES.</param>
     public sealed record Look(Head Head, string Path, Rights Needs) : ILook, IPathRequest
     {
         string IRequest.Command => "Stat";
     }
 
-    /// <summary>Null: the time stays. Answered <see cref="Done"/>.</summary>
+    /// <summary>Sets an entry's times; a null time stays unchanged. The response is <see cref="Done"/>.</summary>
     public sealed record ChangeTimes(Head Head, string Path, Instant? Accessed, Instant? Modified) : IPathRequest
     {
         string IRequest.Command => "Utimes";
     }
 
-    /// <summary>Gives a file another name. Answered <see cref="Done"/>.</summary>
+    /// <summary>Creates a hard link to a file. The response is <see cref="Done"/>.</summary>
     public sealed record MakeHardLink(Head Head, string Path, string To) : IPathRequest
     {
         string IRequest.Command => "Link";
     }
 
     /// <summary>
-    /// The mount's locks on a file are these from now on. Answered <see cref="Done"/>; EAGAIN: another mount has a lock
-    /// against one, and nothing has changed.
+    /// Replaces the mount's locks on a file. Returns <see cref="Done"/>, or EAGAIN without any change if another mount
+    /// holds a conflicting lock.
     /// </summary>
-    /// <param name="Inode">ESTALE if the file has another.</param>
+    /// <param name="Inode">The expected inode of the file. A mismatch causes ESTALE.</param>
     public sealed record HoldLocks(Head Head, string Path, ulong Inode, LockClaim Claim) : IPathRequest
     {
         string IRequest.Command => "SetLock";
     }
 
-    /// <summary>Answered <see cref="Locks"/>, without those of this mount.</summary>
+    /// <summary>Requests the locks that other mounts hold on a file. The response is <see cref="Locks"/>.</summary>
     public sealed record ReadLocks(Head Head, string Path, ulong Mount) : ILook, IPathRequest
     {
         string IRequest.Command => "GetLock";
@@ -62,7 +62,7 @@ internal static class MountProtocol
 
     public sealed record Locks(OpId Op, ImmutableArray<RangeLock> Held) : IFinal;
 
-    /// <summary>What the quota leaves the caller in a directory. Answered <see cref="Room"/>.</summary>
+    /// <summary>Requests the caller's remaining quota in a directory. The response is <see cref="Room"/>.</summary>
     public sealed record AskRoom(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "Statvfs";
@@ -70,8 +70,8 @@ internal static class MountProtocol
 
     public sealed record Allowance(ulong Max, ulong Left);
 
-    /// <summary>Null: there is no limit.</summary>
-    /// <param name="Bytes">Of files in the layout of the directory.</param>
+    /// <summary>Carries the remaining quota. A null value means that there is no limit.</summary>
+    /// <param name="Bytes">The byte quota, for files in the directory's layout.</param>
     public sealed record Room(OpId Op, Allowance? Bytes, Allowance? Files) : IFinal;
 
     private static readonly Shape<Allowance> AllowanceCodec = new(

@@ -4,12 +4,12 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>Something that a mount has until a time, unless it renews it.</summary>
+/// <summary>A lease that a mount holds until the specified time, unless the mount renews it.</summary>
 internal sealed record MountLease(ulong Mount, Instant Until);
 
 /// <summary>
-/// What the instance knows of the mounts that have a file open. It is part of the file's record, so it follows renames
-/// and survives a failover. Its size does not grow with the number of mounts.
+/// Tracks the mounts that have a file open. The state is part of the file record, so it follows renames and survives a
+/// failover. Its size does not grow with the number of mounts.
 /// </summary>
 internal sealed record OpenState
 {
@@ -49,28 +49,28 @@ internal sealed record OpenState
         }
     );
 
-    /// <summary>The first few mounts that have had it open for longer than a moment.</summary>
+    /// <summary>The first few mounts that have kept the file open for more than a moment.</summary>
     public ImmutableArray<MountLease> Holders { get; init; } = [];
 
-    /// <summary>Until then, mounts that are not among the holders may have it open.</summary>
+    /// <summary>The time until which mounts that are not in <see cref="Holders"/> may have the file open.</summary>
     public Instant KeptUntil { get; init; }
 
-    /// <summary>No delegation is granted before then.</summary>
+    /// <summary>The time before which no delegation is granted.</summary>
     public Instant SharedUntil { get; init; }
 
-    /// <summary>The mount that may buffer writes, until its next commit. Null: there is none.</summary>
+    /// <summary>The lease of the mount that may buffer writes until its next commit, or null.</summary>
     public MountLease? Delegation { get; init; }
 
-    /// <summary>Another client waits for the delegation to end.</summary>
+    /// <summary>Whether another client is waiting for the delegation to end.</summary>
     public bool IsRecalled { get; init; }
 
-    /// <summary>Mounts whose delegation was revoked. What they have buffered cannot be committed.</summary>
+    /// <summary>The mounts whose delegation was revoked. Their buffered writes cannot be committed.</summary>
     public ImmutableArray<ulong> Fenced { get; init; } = [];
 
-    /// <summary>The file that has taken over this one's inode; 0: there is none.</summary>
+    /// <summary>The file that has taken over this file's inode, or 0 if there is none.</summary>
     public FileId Successor { get; init; }
 
-    /// <summary>The replicas of a removed file are not deleted before then.</summary>
+    /// <summary>The time until which the replicas are kept if the file is removed.</summary>
     public Instant OpenUntil => Holders.Select(holder => holder.Until).Append(KeptUntil).Max();
 
     public bool IsDelegatedToOther(ulong mount) => Delegation is { } held && held.Mount != mount;

@@ -6,20 +6,20 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>How a mount opens small files before programs do. Nodes accept it from format 5 on.</summary>
+/// <summary>Lets a mount open small files ahead of the programs that read them. Requires format 5.</summary>
 internal static class PrefetchProtocol
 {
     public const int MaxFiles = 64,
         MaxBytes = 512 << 10;
 
-    /// <summary>Answered <see cref="Prefetched"/>, without the files that need an open of their own.</summary>
-    /// <param name="Path">Of their directory.</param>
+    /// <summary>Returns <see cref="Prefetched"/>, omitting the files that must be opened individually.</summary>
+    /// <param name="Path">The directory that contains the files.</param>
     public sealed record Prefetch(Head Head, string Path, ImmutableArray<string> Names) : ILook, IPathRequest
     {
         string IRequest.Command => "Prefetch";
     }
 
-    /// <param name="Files">With their entries, and with their bytes if the gateway's node has them.</param>
+    /// <param name="Files">The files with their entries, and with their data if it is on the gateway's node.</param>
     public sealed record Prefetched(OpId Op, ImmutableArray<Redirect> Files) : IFinal;
 
     public static IEnumerable<Manifest> Manifests =>

@@ -2,9 +2,7 @@ using System.IO.Enumeration;
 
 namespace Eos.Api;
 
-/// <summary>
-/// Names of the swap, lock and journal files of common programs, which the recycle bin need not keep.
-/// </summary>
+/// <summary>Matches the swap, lock and journal files of common programs, which need not be recycled.</summary>
 internal static class TemporaryNames
 {
     private static readonly string[] Patterns =
@@ -20,7 +18,9 @@ internal static class TemporaryNames
         "*.sqlite*-journal",
     ];
 
-    /// <param name="isEmpty">Files such as `Cargo.lock` have contents, and are no locks.</param>
+    /// <param name="isEmpty">
+    /// Whether the file is empty. A non-empty file such as <c>Cargo.lock</c> is not a lock.
+    /// </param>
     public static bool Has(string name, bool isEmpty) =>
         (isEmpty && name.EndsWith(".lock", StringComparison.Ordinal))
         || Array.Exists(Patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));

@@ -4,25 +4,25 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>What a request does, in the terms of bucket policies.</summary>
-/// <param name="Actions">Without `s3:`. It needs all of them.</param>
-/// <param name="Key">Null: it is about the bucket.</param>
-/// <param name="Context">The values of condition keys, by their names in lower case.</param>
+/// <summary>Describes a request for evaluation by a bucket policy.</summary>
+/// <param name="Actions">The actions that must all be allowed, without the <c>s3:</c> prefix.</param>
+/// <param name="Key">The object key, or null for a request on the bucket itself.</param>
+/// <param name="Context">The values of the condition keys, by lowercase name.</param>
 internal sealed record PolicyRequest(
     ImmutableArray<string> Actions,
     string? Key,
     ImmutableSortedDictionary<string, string> Context
 )
 {
-    /// <summary>It has not come by S3. Statements with conditions on what only S3 has do not apply.</summary>
+    /// <summary>Whether the request did not come through S3. Statements with S3-only conditions are skipped.</summary>
     public bool IsForeign { get; init; }
 
-    /// <summary>It is about all objects whose keys begin with <see cref="Key"/>.</summary>
+    /// <summary>Whether the request covers all objects whose keys start with <see cref="Key"/>.</summary>
     public bool IsTree { get; init; }
 }
 
-/// <summary>Who asks, as policies name users.</summary>
-/// <param name="Uid">Null: an anonymous caller.</param>
+/// <summary>The identity of a caller, for matching the principals of a policy.</summary>
+/// <param name="Uid">The user id, or null for an anonymous caller.</param>
 internal sealed record PolicyCaller(uint? Uid, string Name, ImmutableArray<string> Groups);
 
 internal enum PolicyEffect
@@ -33,8 +33,8 @@ internal enum PolicyEffect
 }
 
 /// <summary>
-/// The policy of a bucket. An Allow lends the permissions of the bucket's owner, by S3 alone, as a grant does. A Deny
-/// beats every permission, by every protocol. Pure.
+/// Evaluates a bucket policy, without side effects. Like a grant, an Allow lends the bucket owner's permissions,
+/// through S3 only. A Deny overrides every permission on every protocol.
 /// </summary>
 internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
 {
@@ -44,7 +44,7 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
 
     private static readonly ConditionalWeakTable<string, BucketPolicy> Parsed = [];
 
-    /// <summary>Whether it allows something to everybody, from anywhere.</summary>
+    /// <summary>Whether the policy allows some action to everyone, from any address.</summary>
     public bool IsPublic =>
         Statements.Any(one =>
             one.Allows && one.Principals.Values.Contains("*") && !one.Conditions.Any(test => test.NamesCallers)
@@ -55,7 +55,7 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
             one.Conditions.Any(test => test.Key.StartsWith(PolicyCondition.ExistingTag, StringComparison.Ordinal))
         );
 
-    /// <summary>Null: the directory has none, or the attribute is no policy.</summary>
+    /// <summary>Returns the policy of a bucket, or null if there is none or the stored text is invalid.</summary>
     public static BucketPolicy? Of(DirectoryRecord bucket)
     {
         try
@@ -85,14 +85,14 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
     }
 }
 
-/// <summary>The values of `Action`, or of `NotAction`, and the like.</summary>
+/// <summary>The values of a statement field such as <c>Action</c>, or of its negation <c>NotAction</c>.</summary>
 internal sealed record PolicyList(ImmutableArray<string> Values, bool IsNegated)
 {
     public bool Matches(Func<string, bool> fits) => Values.Any(fits) != IsNegated;
 }
 
-/// <param name="Principals">`*`, `user/NAME`, `user/UID` or `group/NAME`.</param>
-/// <param name="Resources">Empty: the bucket. `/PATTERN`: objects.</param>
+/// <param name="Principals">Each is <c>*</c>, <c>user/NAME</c>, <c>user/UID</c> or <c>group/NAME</c>.</param>
+/// <param name="Resources">The resources: empty for the bucket, or <c>/PATTERN</c> for objects.</param>
 internal sealed record PolicyStatement(
     bool Allows,
     PolicyList Principals,
@@ -133,7 +133,7 @@ internal sealed record PolicyStatement(
     }
 }
 
-/// <summary>Patterns with `*`, `?` and the variables `${aws:username}` and `${aws:userid}`.</summary>
+/// <summary>Matches patterns with <c>*</c>, <c>?</c>, <c>${aws:username}</c> and <c>${aws:userid}</c>.</summary>
 internal static class PolicyPattern
 {
     public static bool Fits(string pattern, string text)
@@ -153,7 +153,7 @@ internal static class PolicyPattern
         return !pattern.AsSpan(next).ContainsAnyExcept('*');
     }
 
-    /// <summary>Whether some text that begins with the prefix fits.</summary>
+    /// <summary>Checks whether the pattern can match some text that starts with the prefix.</summary>
     public static bool MayFitBelow(string pattern, string prefix)
     {
         var head = pattern.Split('*')[0];
@@ -161,7 +161,7 @@ internal static class PolicyPattern
         return (head.Length >= prefix.Length || head != pattern) && Fits(head[..common], prefix[..common]);
     }
 
-    /// <summary>A variable without a value becomes a NUL, which no key has.</summary>
+    /// <summary>Substitutes the variables. An unset variable becomes NUL, which matches no key.</summary>
     public static string Expand(string pattern, IReadOnlyDictionary<string, string> context) =>
         pattern
             .Replace(

@@ -5,11 +5,11 @@ using Eos.Wire;
 namespace Eos.Api;
 
 /// <summary>
-/// What a versioned bucket demands of a write by any protocol. A directory does not know its bucket, so the gateway
-/// sends this along.
+/// The rules that a versioned bucket imposes on writes through any protocol. The gateway sends them with each write
+/// because a directory has no reference to its bucket.
 /// </summary>
-/// <param name="IsEnabled">False: versioning is suspended.</param>
-/// <param name="Retention">The attribute that a new version gets. Empty: none.</param>
+/// <param name="IsEnabled">Whether versioning is enabled rather than suspended.</param>
+/// <param name="Retention">The retention attribute of a new version, or empty for none.</param>
 internal sealed record BucketRules(bool IsEnabled, string Retention)
 {
     public static readonly Shape<BucketRules> Codec = new(
@@ -33,12 +33,12 @@ internal sealed record BucketRules(bool IsEnabled, string Retention)
         );
 }
 
-/// <summary>The retention that a bucket gives to new versions, stored as `MODE,Days,N` or `MODE,Years,N`.</summary>
+/// <summary>A bucket's retention for new versions, stored as <c>MODE,Days,N</c> or <c>MODE,Years,N</c>.</summary>
 internal sealed record DefaultRetention(string Mode, string Unit, int Count)
 {
     public const int MaxYears = 100;
 
-    /// <summary>Null: the text is not a valid default.</summary>
+    /// <summary>Parses a stored default retention. Returns null if the text is invalid.</summary>
     public static DefaultRetention? Parse(string text) =>
         text.Split(',')
             is [

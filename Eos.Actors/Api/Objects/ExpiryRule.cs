@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>One rule of a bucket's lifecycle: which keys it means, and when they go.</summary>
+/// <summary>A bucket lifecycle rule, which selects keys and specifies when they expire.</summary>
 internal sealed record ExpiryRule(string Id, string Prefix)
 {
     public const string Root = "LifecycleConfiguration";
@@ -20,25 +20,25 @@ internal sealed record ExpiryRule(string Id, string Prefix)
 
     public long? SmallerThan { get; init; }
 
-    /// <summary>Of the current version, from its upload.</summary>
+    /// <summary>The number of days after its upload at which the current version expires.</summary>
     public long? Days { get; init; }
 
     public DateTimeOffset? Date { get; init; }
 
-    /// <summary>A delete marker goes when no version is left below it.</summary>
+    /// <summary>Whether a delete marker is removed once no earlier version remains.</summary>
     public bool RemovesLoneMarkers { get; init; }
 
-    /// <summary>Of another version, from the upload of the next one.</summary>
+    /// <summary>The number of days after the next version's upload at which a noncurrent version expires.</summary>
     public long? NoncurrentDays { get; init; }
 
-    /// <summary>So many of the newest other versions stay.</summary>
+    /// <summary>The number of newest noncurrent versions to keep.</summary>
     public long NewerVersions { get; init; }
 
-    /// <summary>Of an unfinished upload, from its beginning.</summary>
+    /// <summary>The number of days after its start at which an unfinished upload is aborted.</summary>
     public long? UploadDays { get; init; }
 
-    /// <summary>Checks a lifecycle that is to be stored.</summary>
-    /// <exception cref="EosException">EBADMSG: the form is wrong; EINVAL: a value; ENOTSUP: a transition.</exception>
+    /// <summary>Validates a lifecycle configuration before it is stored.</summary>
+    /// <exception cref="EosException">EBADMSG (malformed), EINVAL (bad value) or ENOTSUP (transition).</exception>
     public static void Validate(XElement lifecycle)
     {
         var all = lifecycle.Elements("Rule").Select(Parse).ToList();
@@ -48,9 +48,9 @@ internal sealed record ExpiryRule(string Id, string Prefix)
             throw new EosException(Errno.Invalid, "the ids of rules differ, and have at most 255 characters");
     }
 
-    /// <summary>The enabled rules of a stored lifecycle. An invalid one is left out.</summary>
-    /// <returns>Also what is wrong with the first invalid rule; null: all are valid.</returns>
-    /// <exception cref="EosException">EBADMSG: the text is not a lifecycle.</exception>
+    /// <summary>Parses the enabled rules of a stored lifecycle configuration, skipping invalid ones.</summary>
+    /// <returns>The rules, and the error of the first invalid rule or null.</returns>
+    /// <exception cref="EosException">EBADMSG if the text is not a lifecycle configuration.</exception>
     public static (ImmutableArray<ExpiryRule> Rules, Refusal? Error) ParseStored(string text)
     {
         var rules = ImmutableArray.CreateBuilder<ExpiryRule>();
@@ -73,7 +73,7 @@ internal sealed record ExpiryRule(string Id, string Prefix)
         return (rules.ToImmutable(), error);
     }
 
-    /// <summary>Days end at midnight of UTC.</summary>
+    /// <summary>Adds days to a time and rounds up to the next midnight UTC.</summary>
     public static DateTimeOffset After(Instant start, long days) =>
         new(start.ToDateTimeOffset().UtcDateTime.Date.AddDays(days + 1), TimeSpan.Zero);
 
@@ -82,7 +82,7 @@ internal sealed record ExpiryRule(string Id, string Prefix)
         && !((long)file.Content.Size <= LargerThan || (long)file.Content.Size >= SmallerThan)
         && !Tags.Except(ObjectAttributes.ParseTags(file.Attributes.GetValueOrDefault(ObjectAttributes.Tags, ""))).Any();
 
-    /// <summary>When the current version of a key expires; null: not by this rule.</summary>
+    /// <summary>Returns when the current version of a key expires, or null if this rule does not apply.</summary>
     public DateTimeOffset? EndOf(string key, FileRecord file) =>
         !Means(key, file) ? null : Date ?? (Days is { } days ? After(file.StoredAt(), days) : null);
 

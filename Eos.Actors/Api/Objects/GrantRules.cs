@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Eos.Api;
 
-/// <summary>What a grant allows, by the names of S3. New values may only be appended.</summary>
+/// <summary>The permission that a grant gives, named as in S3. New values may only be appended.</summary>
 internal enum S3Right
 {
     READ,
@@ -13,30 +13,30 @@ internal enum S3Right
     FULL_CONTROL,
 }
 
-/// <summary>Says which grant of S3 would allow a request. The gateway finds out whether the caller has it.</summary>
-/// <param name="Version">Of the object whose grants count; empty: the latest. Null: those of the bucket count.</param>
+/// <summary>Names the S3 grant that would allow a request. The gateway checks whether the caller has it.</summary>
+/// <param name="Version">The version whose grants apply (empty for the latest), or null for the bucket's.</param>
 internal sealed record GrantQuery(KeyAddress At, S3Right Right, string? Version)
 {
-    /// <summary>Null: the bucket had no policy when the request came.</summary>
+    /// <summary>The request to check against the bucket policy, or null if the bucket had none on arrival.</summary>
     public PolicyRequest? Policy { get; init; }
 
-    /// <summary>No grant allows the request, whatever <see cref="Right"/> is.</summary>
+    /// <summary>Whether only the policy can allow the request, regardless of <see cref="Right"/>.</summary>
     public bool IsPolicyOnly { get; init; }
 }
 
 /// <summary>
-/// The grants of buckets and objects. A grant lends the permissions of the bucket's owner, by S3 alone and for what is
-/// granted alone. So it never gives more than the owner has. Pure.
+/// Evaluates bucket and object grants, without side effects. A grant lends the bucket owner's permissions, through S3
+/// only and for the granted actions only, so it never gives more than the owner has.
 /// </summary>
 internal static class GrantRules
 {
     public const string Everybody = "AllUsers",
         Users = "AuthenticatedUsers";
 
-    /// <summary>The attribute of a bucket.</summary>
+    /// <summary>The attribute that stores the grants of a bucket.</summary>
     public const string BucketKey = ObjectAttributes.User + "grants";
 
-    /// <summary>A grantee is a uid, or a group of AWS. What is not a grant is left out.</summary>
+    /// <summary>Parses stored grants and skips invalid ones. A grantee is a uid or an AWS group.</summary>
     public static ImmutableArray<(string Grantee, S3Right Right)> Parse(string text) =>
         [
             .. from pair in text.Split(',').Select(grant => grant.Split(':'))
@@ -44,8 +44,8 @@ internal static class GrantRules
             select (pair[0], RightOf(pair[1])!.Value),
         ];
 
-    /// <param name="uid">Null: nobody.</param>
-    /// <param name="file">The object whose grants count. Null: those of the bucket do.</param>
+    /// <param name="uid">The caller's user id, or null for an anonymous caller.</param>
+    /// <param name="file">The object whose grants apply, or null for the bucket's grants.</param>
     public static bool Allow(uint? uid, S3Right right, DirectoryRecord bucket, FileRecord? file = null) =>
         Parse(
                 file is null

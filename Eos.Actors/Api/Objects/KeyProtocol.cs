@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>What a gateway is asked about keys of S3. Symbolic links below a bucket are not followed.</summary>
+/// <summary>Defines the gateway requests for S3 keys. Symbolic links inside a bucket are not followed.</summary>
 internal static class KeyProtocol
 {
     public interface IKeyRequest : IRequest
@@ -14,29 +14,29 @@ internal static class KeyProtocol
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", $"{At.Bucket}/{At.Key}")];
     }
 
-    /// <summary>Answered <see cref="KeyFound"/>. It takes the right to read.</summary>
-    /// <param name="Version">Empty: the latest, which may be a delete marker.</param>
+    /// <summary>Looks up a key, which requires read permission. The response is <see cref="KeyFound"/>.</summary>
+    /// <param name="Version">The version id, or empty for the latest, which may be a delete marker.</param>
     public sealed record FindKey(Head Head, KeyAddress At, string Version) : IKeyRequest, ILook
     {
-        /// <summary>The answer has <see cref="KeyFound.Bucket"/>.</summary>
+        /// <summary>Whether the response includes <see cref="KeyFound.Bucket"/>.</summary>
         public bool WantsBucket { get; init; }
 
-        /// <summary>The answer has <see cref="KeyFound.Opened"/>.</summary>
+        /// <summary>Whether the response includes <see cref="KeyFound.Opened"/>.</summary>
         public bool Opens { get; init; }
 
         string IRequest.Command => Opens ? "OpenRead" : "Stat";
     }
 
     /// <summary>
-    /// Makes the directories above a key, or that for the parts of an upload of it. Answered <see cref="KeyFound"/>
-    /// with the directory's path.
+    /// Creates the parent directories of a key, or the parts directory of its upload. The response is
+    /// <see cref="KeyFound"/> with the directory's path.
     /// </summary>
     public sealed record PrepareKey(Head Head, KeyAddress At) : IKeyRequest
     {
         string IRequest.Command => "Mkdir";
     }
 
-    /// <summary>Answered <see cref="KeyFound"/> with the removed or rewritten version, or the new marker.</summary>
+    /// <summary>Returns <see cref="KeyFound"/> with the removed or rewritten version, or the new marker.</summary>
     public sealed record ChangeKey(Head Head, KeyAddress At, KeyChange Change) : IKeyRequest
     {
         string IRequest.Command =>
@@ -49,143 +49,140 @@ internal static class KeyProtocol
     }
 
     /// <summary>
-    /// Keys that begin with that of <paramref name="At"/>, in the order of their bytes. Answered
+    /// Lists the keys that start with the key of <paramref name="At"/>, in byte order. The response is
     /// <see cref="KeyListing"/>.
     /// </summary>
-    /// <param name="Delimiter">Keys that have it after the prefix are one row. Empty: none.</param>
+    /// <param name="Delimiter">Groups keys that contain it after the prefix into one row. May be empty.</param>
     public sealed record ListKeys(Head Head, KeyAddress At, string Delimiter, KeyRange Range) : IKeyRequest, ILook
     {
         string IRequest.Command => "Ls";
     }
 
-    /// <summary>The unfinished uploads of a bucket, after an id. Answered <see cref="UploadListing"/>.</summary>
+    /// <summary>Lists a bucket's unfinished uploads after an id. Returns <see cref="UploadListing"/>.</summary>
     public sealed record ListUploads(Head Head, KeyAddress At, string After) : IKeyRequest, ILook
     {
         string IRequest.Command => "Ls";
     }
 
-    /// <summary>
-    /// Answered <see cref="Done"/> if the caller owns the bucket, or has its owner's permissions on loan.
-    /// </summary>
+    /// <summary>Returns <see cref="Done"/> if the caller owns the bucket or is granted the owner's rights.</summary>
     public sealed record CheckOwner(Head Head, KeyAddress At) : IKeyRequest, ILook
     {
         string IRequest.Command => "Stat";
     }
 
-    /// <summary>Removes the parts of an upload for good. ENOENT: there is no such upload.</summary>
+    /// <summary>Permanently removes the parts of an upload. Fails with ENOENT if it does not exist.</summary>
     public sealed record DropUpload(Head Head, KeyAddress At) : IKeyRequest
     {
         string IRequest.Command => "Rm";
     }
 
-    /// <param name="File">Null: there is none.</param>
+    /// <param name="File">The record of the version, or null if there is none.</param>
     public sealed record KeyFound(OpId Op, string Path, FileRecord? File) : IFinal
     {
-        /// <summary>The bucket's directory as it is now; null: it was not asked for, or is gone.</summary>
+        /// <summary>The current record of the bucket directory, or null if not requested or removed.</summary>
         public DirectoryRecord? Bucket { get; init; }
 
-        /// <summary>Where the path is read; null: it was not asked for, or an open of its own says why not.</summary>
+        /// <summary>The read redirect, or null if not requested or the open failed; reopen to get the error.</summary>
         public Redirect? Opened { get; init; }
 
-        /// <summary>An upload may bring its version id, which takes format 5.</summary>
+        /// <summary>Whether an upload may supply its own version id, which requires format 5.</summary>
         public bool TakesVersionIds { get; init; }
     }
 
-    /// <param name="Next">What is left, also where there are fewer rows than were asked for; null: nothing.</param>
+    /// <param name="Next">The range left to list, even after a short page, or null at the end.</param>
     public sealed record KeyListing(OpId Op, ImmutableArray<KeyRow> Rows, KeyRange? Next) : IFinal;
 
     public sealed record UploadListing(OpId Op, ImmutableArray<UploadRow> Rows, bool More) : IFinal;
 }
 
-/// <summary>Where a key is.</summary>
-/// <param name="Bucket">The path of a directory.</param>
-/// <param name="BucketId">The directory that the path must lead to, else ESTALE.</param>
+/// <summary>Identifies an S3 key in a bucket.</summary>
+/// <param name="Bucket">The path of the bucket directory.</param>
+/// <param name="BucketId">The id that the bucket path must resolve to, or the request fails with ESTALE.</param>
 internal sealed record KeyAddress(string Bucket, DirectoryId BucketId, string Key)
 {
-    /// <summary>The key is that of a part of this upload. Empty: of an object.</summary>
+    /// <summary>The id of the upload if the key names one of its parts, or empty for an object.</summary>
     public string Upload { get; init; } = "";
 
-    /// <summary>The file name by which the directory of the parts is called. Empty: it is an upload of S3.</summary>
+    /// <summary>The file name that the parts directory is named after, or empty for an S3 upload.</summary>
     public string UploadOf { get; init; } = "";
 
-    /// <summary>The name of the directory of the parts.</summary>
+    /// <summary>The name of the directory that holds the upload's parts.</summary>
     public string PartsName => UploadOf.Length > 0 ? HiddenNames.PartsOf(UploadOf, Upload) : ObjectNames.Parts + Upload;
 }
 
-/// <summary>Which rows of a listing are wanted.</summary>
-/// <param name="From">The least key.</param>
-/// <param name="AfterVersion">That key begins after this version. See <see cref="MarkerOf"/>.</param>
+/// <summary>Selects the rows of a key listing.</summary>
+/// <param name="From">The first key to list, inclusive.</param>
+/// <param name="AfterVersion">The version of the first key to resume after. See <see cref="MarkerOf"/>.</param>
 internal sealed record KeyRange(string From, string AfterVersion, int Limit, bool WithVersions)
 {
     public const char BeforeNext = '.';
 
-    /// <summary>
-    /// The version after which a listing goes on, and the next one in case that is removed meanwhile.
-    /// </summary>
-    /// <param name="next">Null: the key has no further version.</param>
+    /// <summary>Builds a resume marker from the last version and, in case that is removed, the next one.</summary>
+    /// <param name="next">The next version, or null if the key has no more versions.</param>
     public static string MarkerOf(FileRecord last, FileRecord? next) =>
         $"{last.VersionId()}{BeforeNext}{next?.VersionId()}";
 
-    /// <summary>The least text after a key.</summary>
+    /// <summary>Returns the smallest string that sorts after the key.</summary>
     public static string After(string key) => key + '\0';
 
-    /// <summary>A text after the keys that begin so.</summary>
+    /// <summary>Returns a string that sorts after all keys with the prefix.</summary>
     public static string Past(string prefix) => prefix + "\U0010FFFF\U0010FFFF";
 }
 
-/// <param name="File">Null: the key is a prefix of others.</param>
+/// <param name="File">The record of the version, or null if the row is a common prefix.</param>
 internal sealed record KeyRow(string Key, FileRecord? File, bool IsLatest)
 {
-    /// <summary>In the answer of a directory: the sub-directory that has those others.</summary>
+    /// <summary>The subdirectory that holds the keys of a common prefix. Set in a directory's response.</summary>
     public DirectoryId Folder { get; init; }
 }
 
 internal sealed record UploadRow(string Id, string Key, Owner Owner, Instant Began);
 
-/// <summary>Append only.</summary>
+/// <summary>A change to an S3 key. New values may only be appended.</summary>
 internal enum KeyAction
 {
-    /// <summary>An unpublished upload becomes the latest version, with the attributes.</summary>
+    /// <summary>Makes an unpublished upload the latest version, with the specified attributes.</summary>
     Publish = 1,
 
-    /// <summary>An unpublished upload is removed.</summary>
+    /// <summary>Removes an unpublished upload.</summary>
     Discard = 2,
 
-    /// <summary>Removes a version. If none is named and the bucket keeps them, a delete marker is made.</summary>
+    /// <summary>Removes a version. If none is specified and the bucket is versioned, adds a delete marker.</summary>
     Remove = 3,
 
-    /// <summary>A version gets the attributes; an empty value removes one.</summary>
+    /// <summary>Sets attributes of a version. An empty value removes the attribute.</summary>
     Describe = 4,
 
-    /// <summary>A staged copy takes the place of the current version in the history, which gets a new id.</summary>
+    /// <summary>Saves a staged copy as the current version's history entry, and gives that version a new id.</summary>
     Preserve = 5,
 
-    /// <summary>A staged copy of its file replaces a hard link.</summary>
+    /// <summary>Replaces a hard link with a staged copy of its file.</summary>
     Unshare = 6,
 
     /// <summary>
-    /// The current version becomes what a copy onto itself with these attributes would be, and keeps its bytes.
-    /// ENOTSUP: that takes a new file. Nodes accept it from format 5 on.
+    /// Replaces the current version's metadata like a copy onto itself, but keeps its data. Fails with ENOTSUP if a new
+    /// file is needed. Requires format 5.
     /// </summary>
     ReplaceMetadata = 7,
 }
 
-/// <summary>What becomes of a key, in one step.</summary>
+/// <summary>Describes an atomic change to an S3 key.</summary>
 internal sealed record KeyChange(KeyAction Action, BucketVersioning Versioning)
 {
-    /// <summary>The name of the unpublished upload, in the key's directory.</summary>
+    /// <summary>The name of the unpublished upload in the key's directory.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>Empty: the latest.</summary>
+    /// <summary>The version id, or empty for the latest version.</summary>
     public string Version { get; init; } = "";
 
     /// <summary>
-    /// The open whose bytes the key or version must have, else ESTALE. Its default: it must have none. Null: any.
+    /// The open that must have written the key or version (else ESTALE). The default id requires that none exists, and
+    /// null skips the check.
     /// </summary>
     public OpenId? Expects { get; init; }
 
     public ImmutableSortedDictionary<string, string> Attributes { get; init; } = NoOptions;
 
-    /// <summary>Counts for root and for the owner of the bucket.</summary>
+    /// <summary>Whether to bypass governance retention. Effective only for root and the bucket owner.</summary>
     public bool BypassesGovernance { get; init; }
 }

@@ -5,7 +5,7 @@ using static Eos.Api.KeyProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The bytes of <see cref="KeyProtocol"/>.</summary>
+/// <summary>Serializes the messages of <see cref="KeyProtocol"/>.</summary>
 internal static class KeyWire
 {
     public static readonly Shape<KeyRange> Range = new(

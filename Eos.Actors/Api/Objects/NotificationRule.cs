@@ -5,8 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>One rule of a bucket's notifications: which events of which keys go to which webhook.</summary>
-/// <param name="Events">Without `s3:`.</param>
+/// <summary>A bucket notification rule, which sends selected events of matching keys to a webhook.</summary>
+/// <param name="Events">The event names, without the <c>s3:</c> prefix.</param>
 internal sealed record NotificationRule(
     string Id,
     string Webhook,
@@ -29,7 +29,7 @@ internal sealed record NotificationRule(
 
     public static string ArnOf(string webhook) => $"arn:eos:sqs::{webhook}:webhook";
 
-    /// <exception cref="EosException">EINVAL or EBADMSG: the text is no configuration that can be followed.</exception>
+    /// <exception cref="EosException">EINVAL or EBADMSG if the configuration is invalid or unsupported.</exception>
     public static List<NotificationRule> Parse(string text)
     {
         var rules = S3Schema

@@ -12,7 +12,7 @@ internal static class ObjectAttributes
     public const string System = "sys.s3.",
         User = "user.s3.";
 
-    /// <summary>Of the bytes: a write by another protocol removes them.</summary>
+    /// <summary>The attributes that describe the data. A write through another protocol removes them.</summary>
     public const string ETag = System + "etag",
         Checksum = System + "checksum",
         Parts = System + "parts",
@@ -20,11 +20,11 @@ internal static class ObjectAttributes
         Upload = System + "upload";
 
     /// <summary>
-    /// The file was stored while its bucket kept versions. The value is its version id, or <see cref="OwnId"/>.
+    /// Marks a file that was stored while versioning was enabled. The value is the version id or <see cref="OwnId"/>.
     /// </summary>
     public const string Versioned = System + "versioned";
 
-    /// <summary>The version id is the id of the file.</summary>
+    /// <summary>The value that means that the version id is the file id.</summary>
     public const string OwnId = "1";
 
     public const string DeleteMarker = System + "delete-marker";
@@ -35,25 +35,25 @@ internal static class ObjectAttributes
 
     public const string Tags = User + "tags";
 
-    /// <summary>Before the name of a header that is sent with the object.</summary>
+    /// <summary>The prefix of attributes that store HTTP headers to send with the object.</summary>
     public const string Header = User + "header.";
 
     /// <summary>The headers that HTTP and WebDAV share with S3.</summary>
     public const string ContentType = Header + "content-type",
         ContentEncoding = Header + "content-encoding";
 
-    /// <summary>Of a directory that S3 has made. It has the key of an upload, or nothing.</summary>
+    /// <summary>Marks a directory that S3 has created. The value is the key of an upload, or empty.</summary>
     public const string Folder = System + "folder";
 
-    /// <summary>Of a bucket.</summary>
+    /// <summary>The attributes that store bucket settings.</summary>
     public const string Lifecycle = User + "lifecycle",
         Versioning = User + "versioning",
         Notifications = User + "notification";
 
-    /// <summary>Of a bucket: `Enabled`, or its <see cref="DefaultRetention"/>.</summary>
+    /// <summary>The bucket's object lock setting: <c>Enabled</c> or a <see cref="DefaultRetention"/>.</summary>
     public const string ObjectLock = User + "object-lock";
 
-    /// <summary>The id of the one version of a key that was stored while versions were not kept.</summary>
+    /// <summary>The id of the single version of a key that was stored while versioning was not enabled.</summary>
     public const string NullVersion = "null";
 
     private static readonly string[] OfBytes = [ETag, Checksum, Parts, PartChecksums, Upload];
@@ -63,7 +63,7 @@ internal static class ObjectAttributes
     public static bool IsKey(string key) =>
         key.StartsWith(System, StringComparison.Ordinal) || key.StartsWith(User, StringComparison.Ordinal);
 
-    /// <summary>A setting of a bucket, such as its lifecycle or grants. Only requests of S3 change one.</summary>
+    /// <summary>Checks whether the key is a bucket setting, such as lifecycle. Only S3 requests change one.</summary>
     public static bool IsBucketSetting(string key) =>
         key.StartsWith(User, StringComparison.Ordinal)
         && key != Tags
@@ -75,28 +75,28 @@ internal static class ObjectAttributes
 
     public static string VersionId(this FileRecord file) => file.IsNullVersion() ? NullVersion : file.ExactVersion();
 
-    /// <summary>Names this very version, also if it is the null version.</summary>
+    /// <summary>Returns an id that is unique to this version, even if it is the null version.</summary>
     public static string ExactVersion(this FileRecord file) =>
         file.Attributes.GetValueOrDefault(Versioned) is { Length: 16 } id ? id : IdOf(file.Id);
 
-    /// <summary>A version id that no file has as its own, and that is the same for the same text.</summary>
+    /// <summary>Derives a deterministic version id from the text. It never collides with a file id.</summary>
     public static string DeriveVersionId(string text) =>
         "f" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..15];
 
-    /// <summary>Whether Eos has made the directory for the parts of an upload. Users can't set the attribute.</summary>
+    /// <summary>Checks whether Eos created the directory for upload parts. Users cannot forge the marker.</summary>
     public static bool HoldsParts(this DirectoryRecord directory) =>
         directory.Attributes.GetValueOrDefault(Folder, "").Length > 0;
 
     /// <summary>
-    /// When Eos stored the contents, or a later time. Clients set the modification time, and an overwrite keeps the
-    /// time of birth. So that counts only while the file has the ETag of its upload, which any other write removes.
+    /// Returns the time at which Eos stored the contents, or a later one. Clients can set mtime and an overwrite keeps
+    /// the birth time, so the birth time is used only while the upload's ETag exists, which other writes remove.
     /// </summary>
     public static Instant StoredAt(this FileRecord file) =>
         file.Attributes.ContainsKey(ETag) ? file.Times.Born : file.Times.Changed;
 
     public static string IdOf(FileId file) => file.Value.ToString("x16", CultureInfo.InvariantCulture);
 
-    /// <summary>The null version is also known by its number.</summary>
+    /// <summary>Checks whether the id names this version. The null version also matches its file id.</summary>
     public static bool IsVersion(this FileRecord file, string id) =>
         id == file.VersionId() || id == file.ExactVersion();
 
@@ -108,7 +108,7 @@ internal static class ObjectAttributes
             _ => BucketVersioning.Off,
         };
 
-    /// <summary>With the few attributes that a listing needs.</summary>
+    /// <summary>Returns the record with only the attributes that a listing needs.</summary>
     public static FileRecord ForListing(this FileRecord file) =>
         file.Attributes.Keys.All(Listed.Contains)
             ? file
@@ -117,7 +117,7 @@ internal static class ObjectAttributes
                 Attributes = file.Attributes.RemoveRange(file.Attributes.Keys.Except(Listed)),
             };
 
-    /// <summary>The attributes that describe the bytes, and so are true of a copy too.</summary>
+    /// <summary>Returns the attributes that describe the data and are therefore valid for a copy too.</summary>
     public static IEnumerable<KeyValuePair<string, string>> OfContents(FileRecord file) =>
         file.Attributes.Where(one => one.Key != Upload && OfBytes.Contains(one.Key));
 
@@ -125,7 +125,7 @@ internal static class ObjectAttributes
         ImmutableSortedDictionary<string, string> attributes
     ) => attributes.IsEmpty ? attributes : attributes.RemoveRange(OfBytes);
 
-    /// <summary>What another protocol puts in the place of an object is a version of its own.</summary>
+    /// <summary>Drops S3 metadata when another protocol overwrites an object, which makes a new version.</summary>
     public static ImmutableSortedDictionary<string, string> AfterOverwrite(
         ImmutableSortedDictionary<string, string> attributes
     ) =>
@@ -133,7 +133,7 @@ internal static class ObjectAttributes
             ? attributes
             : attributes.RemoveRange(attributes.Keys.Where(k => IsKey(k) && k != Versioned));
 
-    /// <summary>Selects the valid shared headers from the options of an upload. Null: there are none.</summary>
+    /// <summary>Returns the valid shared headers among the options of an upload, or null if there are none.</summary>
     public static ImmutableSortedDictionary<string, string>? SharedHeadersIn(
         ImmutableSortedDictionary<string, string> options
     )
@@ -142,30 +142,30 @@ internal static class ObjectAttributes
         return options.RemoveRange(others.Select(one => one.Key)) is { IsEmpty: false } headers ? headers : null;
     }
 
-    /// <summary>Whether a header can have the text, and it is short enough for a capability or a URL.</summary>
+    /// <summary>Checks whether the text is a valid header value, short enough for a capability or URL.</summary>
     public static bool IsHeaderValue(string text) =>
         text.Length is > 0 and <= 200 && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
-    /// <summary>Tags are kept as the query of a URL.</summary>
+    /// <summary>Parses object tags, which are stored as a URL query string.</summary>
     public static IEnumerable<(string Key, string Value)> ParseTags(string text) =>
         from pair in text.Split('&', StringSplitOptions.RemoveEmptyEntries)
         let halves = pair.Replace('+', ' ').Split('=', 2)
         select (Uri.UnescapeDataString(halves[0]), halves is [_, var value] ? Uri.UnescapeDataString(value) : "");
 }
 
-/// <summary>Whether a bucket keeps versions. Append only.</summary>
+/// <summary>The versioning state of a bucket. New values may only be appended.</summary>
 internal enum BucketVersioning
 {
     Off = 0,
     Enabled = 1,
 
-    /// <summary>The versions stay, and each write replaces the null version.</summary>
+    /// <summary>Existing versions are kept, and each write replaces the null version.</summary>
     Suspended = 2,
 }
 
-/// <summary>Until when a version may be neither removed nor changed.</summary>
-/// <param name="IsCompliance">Its owner can't lift it either.</param>
-/// <param name="Until">In milliseconds since 1970.</param>
+/// <summary>The period during which a version can be neither removed nor changed.</summary>
+/// <param name="IsCompliance">Whether even the owner is unable to lift the retention.</param>
+/// <param name="Until">The end of the period, in milliseconds since the Unix epoch.</param>
 internal sealed record Retention(bool IsCompliance, long Until)
 {
     public const string Compliance = "COMPLIANCE",
@@ -177,7 +177,7 @@ internal sealed record Retention(bool IsCompliance, long Until)
 
     public DateTimeOffset End => DateTimeOffset.FromUnixTimeMilliseconds(Until);
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Returns the retention stored in the attributes, or null if there is none.</summary>
     public static Retention? Of(IReadOnlyDictionary<string, string> attributes) =>
         attributes.GetValueOrDefault(ObjectAttributes.Retention)?.Split(',')
             is [(Compliance or Governance) and var mode, var end]

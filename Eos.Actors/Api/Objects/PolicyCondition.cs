@@ -6,17 +6,17 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// One test of a statement: an operator, a key of the request's context, and values of which one must fit.
+/// A condition of a policy statement: an operator, a context key, and values of which one must match.
 /// </summary>
-/// <param name="Operator">Without `Not`, `IfExists` and a set prefix.</param>
-/// <param name="Key">In lower case, but for the name of a tag.</param>
+/// <param name="Operator">The operator, without <c>Not</c>, <c>IfExists</c> or a set prefix.</param>
+/// <param name="Key">The condition key, in lowercase except for a tag name.</param>
 internal sealed record PolicyCondition(string Operator, string Key, ImmutableArray<string> Values)
 {
     public const string ExistingTag = "s3:existingobjecttag/",
         RequestTag = "s3:requestobjecttag/",
         SourceIp = "aws:sourceip";
 
-    /// <summary>The keys that requests of every protocol have.</summary>
+    /// <summary>The condition keys that are available on every protocol.</summary>
     private static readonly string[] Common =
     [
         SourceIp,
@@ -39,13 +39,13 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
 
     public bool IsNegated { get; init; }
 
-    /// <summary>It holds for a request that lacks the key.</summary>
+    /// <summary>Whether the condition is met by a request that lacks the key.</summary>
     public bool IfExists { get; init; }
 
-    /// <summary>It limits a statement to certain users or networks.</summary>
+    /// <summary>Whether the condition limits a statement to specific users or networks.</summary>
     public bool NamesCallers => !IsNegated && !IfExists && Key is SourceIp or "aws:userid" or "aws:username";
 
-    /// <summary>What the context of every request has.</summary>
+    /// <summary>Returns the context values that every request has.</summary>
     public static ImmutableSortedDictionary<string, string> ContextOf(string host, Instant now) =>
         ImmutableSortedDictionary
             .Create<string, string>(StringComparer.Ordinal)
@@ -53,8 +53,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
             .Add("aws:currenttime", $"{now.Seconds}")
             .Add("aws:epochtime", $"{now.Seconds}");
 
-    /// <exception cref="EosException">The operator or the key is not known, or a value does not suit the
-    /// operator.</exception>
+    /// <exception cref="EosException">The operator or key is unknown, or a value has the wrong type.</exception>
     public static PolicyCondition Parse(string name, string key, ImmutableArray<string> values)
     {
         var slash = key.IndexOf('/') is >= 0 and var at ? at : key.Length;
@@ -68,7 +67,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         )
             throw PolicyParser.Malformed($"the condition key '{key}' is not supported");
 
-        // Every key has one value, so a set operator only says what becomes of a request without it.
+        // Every key has one value, so a set operator only affects requests that lack the key.
         var plain = name.Replace("ForAnyValue:", "").Replace("ForAllValues:", "").Replace("IfExists", "");
         var test = new PolicyCondition(plain.Replace("Not", ""), key, values)
         {
@@ -123,7 +122,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
             ? IPAddress.TryParse(actual, out var address) && network.Contains(address)
             : null;
 
-    /// <summary>Null: the operator is not known, or the policy's value is none of its type.</summary>
+    /// <summary>Applies the operator. Returns null if it is unknown or the policy value has the wrong type.</summary>
     private bool? Compare(string wanted, string actual) =>
         Operator switch
         {

@@ -4,9 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>
-/// Reads the JSON of a bucket policy. What it does not know is an error: an ignored condition would open the bucket.
-/// </summary>
+/// <summary>Parses a bucket policy. Unknown fields are errors: an ignored condition could expose the bucket.</summary>
 internal static class PolicyParser
 {
     private const string ResourcePrefix = "arn:aws:s3:::",
@@ -25,8 +23,8 @@ internal static class PolicyParser
         "Condition",
     ];
 
-    /// <param name="bucket">The name that its resources must have. Null: that was checked before.</param>
-    /// <exception cref="EosException">EINVAL: it is no policy.</exception>
+    /// <param name="bucket">The bucket name that all resources must match, or null if already checked.</param>
+    /// <exception cref="EosException">EINVAL if the policy is invalid.</exception>
     public static BucketPolicy Parse(string json, string? bucket)
     {
         try

@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// Which elements the request documents of S3 may have, and where. An element that is ignored changes their meaning: a
-/// misspelt filter selects every key, and a misspelt version id the current version.
+/// Validates the structure of S3 request documents. Ignoring an element would change their meaning: a misspelled filter
+/// would select every key, and a misspelled version id the current version.
 /// </summary>
 internal static class S3Schema
 {
@@ -15,7 +15,8 @@ internal static class S3Schema
         Conditions = "Prefix ObjectSizeGreaterThan ObjectSizeLessThan";
 
     /// <summary>
-    /// The children of `PARENT/ELEMENT`, or of a root. They occur once, unless a star follows. All others have text.
+    /// The allowed children of each <c>PARENT/ELEMENT</c> or root. Only those with a star may repeat. Unlisted elements
+    /// contain text.
     /// </summary>
     private static readonly FrozenDictionary<string, string[]> Children = new Dictionary<string, string>
     {
@@ -71,8 +72,8 @@ internal static class S3Schema
         ["/CreateBucketConfiguration"] = Anything,
     }.ToFrozenDictionary(one => one.Key, one => one.Value.Split(' '));
 
-    /// <summary>Checks a document, or an element of one, whose names have no namespaces.</summary>
-    /// <exception cref="EosException">EBADMSG: something is unknown, repeated or misplaced.</exception>
+    /// <summary>Validates a document or one of its elements. The names must have no XML namespaces.</summary>
+    /// <exception cref="EosException">EBADMSG if an element is unknown, repeated or misplaced.</exception>
     public static XElement Check(XElement element)
     {
         var allowed = Children.GetValueOrDefault($"{element.Parent?.Name}/{element.Name}", []);

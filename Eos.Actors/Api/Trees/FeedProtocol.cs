@@ -6,12 +6,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>How clients and mirrors read a tree and its feed. Nodes accept it from format 5 on.</summary>
+/// <summary>The requests with which clients and mirrors read a tree and its change feed. Requires format 5.</summary>
 internal static class FeedProtocol
 {
     public const int MaxNames = 256;
 
-    /// <summary>The cursor of the oldest change that the feed has.</summary>
+    /// <summary>The cursor that selects the oldest change in the feed.</summary>
     public const string Oldest = "oldest";
 
     private static readonly Shape<TreeChange> ChangeCodec = new(
@@ -60,44 +60,44 @@ internal static class FeedProtocol
         r => new Description(r.OptionalPart(1, TreeEntry.Codec), (Errno)r.UInt(2), r.Text(3))
     );
 
-    /// <summary>Answered <see cref="Changes"/>. ESTALE: the feed does not have all changes since the cursor.</summary>
-    /// <param name="Path">Of a tree's top, or of a directory in it.</param>
-    /// <param name="Since">Empty: only the newest cursor is wanted.</param>
+    /// <summary>Returns <see cref="Changes"/>, or ESTALE if the feed lacks some changes since the cursor.</summary>
+    /// <param name="Path">The root of a tree, or a directory in it.</param>
+    /// <param name="Since">The cursor to read from, or empty to get only the newest cursor.</param>
     public sealed record ReadChanges(Head Head, string Path, string Since) : ILook, IPathRequest
     {
-        /// <summary>The answer has rows in place of changes with paths.</summary>
+        /// <summary>Whether the response contains raw feed rows instead of changes with paths.</summary>
         public bool WantsRows { get; init; }
 
         string IRequest.Command => "Changes";
     }
 
-    /// <param name="Store">The id of the metadata store, and how often it was restored.</param>
+    /// <param name="Store">The id of the metadata store and the number of times it was restored.</param>
     public sealed record Changes(OpId Op, ChangePage Page, DirectoryId Tree, string Store) : IFinal
     {
         public ImmutableArray<FeedRow> Rows { get; init; } = [];
 
-        /// <summary>It grows with each failover.</summary>
+        /// <summary>The tree's term, which increases with each failover.</summary>
         public ulong Term { get; init; }
 
-        /// <summary>No change follows those that were committed before the request.</summary>
+        /// <summary>Whether the tree is demoted, so no change follows those committed before the request.</summary>
         public bool IsDemoted { get; init; }
     }
 
-    /// <summary>Answered <see cref="Described"/>, for the first of the names that fit into a message.</summary>
-    /// <param name="Path">Of the tree's top.</param>
+    /// <summary>Returns <see cref="Described"/> for as many of the names as fit into one message.</summary>
+    /// <param name="Path">The root of the tree.</param>
     public sealed record Describe(Head Head, string Path, ImmutableArray<TreeName> Names) : ILook, IPathRequest
     {
-        /// <summary>The entries that follow the one name are wanted.</summary>
+        /// <summary>Whether to list the entries that follow the single specified name.</summary>
         public bool IsListing { get; init; }
 
         string IRequest.Command => "Describe";
     }
 
-    /// <param name="Next">The name after which a listing goes on. Empty: it is complete.</param>
+    /// <param name="Next">The name after which to continue the listing, or empty if it is complete.</param>
     public sealed record Described(OpId Op, ImmutableArray<Description> Entries, string Next) : IFinal;
 
-    /// <param name="Entry">Null without an error: the directory does not have the name.</param>
-    /// <param name="Why">ENOENT: the directory is gone, or has left the tree.</param>
+    /// <param name="Entry">The entry. Null without an error means that the name does not exist.</param>
+    /// <param name="Why">ENOENT if the directory was removed or moved out of the tree.</param>
     public sealed record Description(TreeEntry? Entry, Errno Why = Errno.None, string Text = "");
 
     public static IEnumerable<Manifest> Manifests =>

@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>A name in a directory. An empty name means the directory itself.</summary>
+/// <summary>Identifies an entry by directory id and name. An empty name refers to the directory itself.</summary>
 internal readonly record struct TreeName(DirectoryId Directory, string Name)
 {
     public static readonly Shape<TreeName> Codec = new(
@@ -18,12 +18,12 @@ internal readonly record struct TreeName(DirectoryId Directory, string Name)
     );
 }
 
-/// <summary>What a change means to S3, where its <see cref="ChangeKind"/> does not say it.</summary>
+/// <summary>The effect of a change on an S3 key, where <see cref="ChangeKind"/> does not imply it.</summary>
 internal enum KeyEffect
 {
     AsKindSays = 0,
 
-    /// <summary>The entry is a symbolic link or a special file.</summary>
+    /// <summary>The entry is a symbolic link or a special file, not an S3 object.</summary>
     NoObject = 1,
 
     /// <summary>A delete marker hides the key.</summary>
@@ -33,8 +33,8 @@ internal enum KeyEffect
     Reverted = 3,
 }
 
-/// <summary>A change as the feed stores it.</summary>
-/// <param name="At">Of a rename: the new name.</param>
+/// <summary>A change as it is stored in the change feed.</summary>
+/// <param name="At">The changed name. For a rename, this is the new name.</param>
 internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, ulong Id, Instant Time)
 {
     public static readonly Shape<FeedRow> Codec = new(
@@ -73,21 +73,19 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
 
     public uint Generation { get; init; }
 
-    /// <summary>Of a rename: the old name.</summary>
+    /// <summary>The old name, if the change is a rename.</summary>
     public TreeName? From { get; init; }
 
     public string ETag { get; init; } = "";
 
     public KeyEffect Effect { get; init; }
 
-    /// <summary>The S3 version that was added or deleted. Empty: it has no id.</summary>
+    /// <summary>The id of the S3 version that was added or deleted, or empty if it has none.</summary>
     public string Version { get; init; } = "";
 
-    /// <summary>
-    /// The entry has come from another directory, whose row says so too if it lies in the same tree.
-    /// </summary>
+    /// <summary>Whether the entry came from another directory, which also logs the move if it is in the tree.</summary>
     public bool IsSecondHalf { get; init; }
 
-    /// <summary>Of a hidden file: the ids of its hard links in other directories, which have changed with it.</summary>
+    /// <summary>The ids of a hidden file's hard links in other directories, which changed along with it.</summary>
     public ImmutableArray<ulong> Links { get; init; } = [];
 }

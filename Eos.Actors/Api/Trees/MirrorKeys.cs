@@ -4,9 +4,9 @@ using System.Text;
 namespace Eos.Api;
 
 /// <summary>
-/// What an entry is known by at both sites of a mirror. A file's key names the upload that wrote its bytes, and a
-/// directory's the place of its birth. A copy stores the key of its original. That of a file counts only until the
-/// file is written again.
+/// Computes the keys that identify an entry at both sites of a mirror. A file's key is derived from the upload that
+/// wrote it, and a directory's from where it was created. A copy stores the key of its original; for a file, that key
+/// is valid only until the next write.
 /// </summary>
 internal static class MirrorKeys
 {
@@ -17,7 +17,7 @@ internal static class MirrorKeys
     public static string Of(DirectoryRecord directory, string store) =>
         directory.Mirrored.Length > 0 ? directory.Mirrored : Digest($"{store} {directory.Id}");
 
-    /// <summary>The file was written at this site.</summary>
+    /// <summary>Checks whether the file was written at this site rather than copied by a mirror.</summary>
     public static bool IsOriginal(FileRecord file) => Of(file) == OwnKey(file);
 
     public static FileRecord AsCopyOf(this FileRecord file, string key) =>

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Eos.Api;
 
 /// <summary>
-/// The attributes that describe an entry or say who may use it. Changes of them are in a feed, and a mirror copies
-/// them. All others belong to a site: layouts, quota, workflows, tape, LRU rules and locks.
+/// Selects the attributes that feeds track and mirrors copy: those that describe an entry or control access. All others
+/// are local to a site: layouts, quota, workflows, tape, LRU rules and locks.
 /// </summary>
 internal static class MirroredAttributes
 {
@@ -49,7 +49,7 @@ internal static class MirroredAttributes
         ImmutableSortedDictionary<string, string> other
     ) => ReferenceEquals(one, other) || In(one).SequenceEqual(In(other));
 
-    /// <summary>An entry's own attributes, with the mirrored ones of its original.</summary>
+    /// <summary>Combines an entry's site-local attributes with the mirrored attributes of its original.</summary>
     public static ImmutableSortedDictionary<string, string> Merge(
         ImmutableSortedDictionary<string, string> own,
         ImmutableSortedDictionary<string, string> original

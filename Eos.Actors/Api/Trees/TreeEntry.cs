@@ -4,11 +4,11 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>An entry as a mirror compares it. A hard link is described as its file.</summary>
-/// <param name="Properties">With its <see cref="MirrorKeys">key</see>.</param>
+/// <summary>Describes an entry for comparison by a mirror. A hard link is described as its file.</summary>
+/// <param name="Properties">The metadata, including the <see cref="MirrorKeys">mirror key</see>.</param>
 internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileImport Properties)
 {
-    /// <summary>The mode of a directory uses the places of the set-ID bits for itself.</summary>
+    /// <summary>The shift of a directory's set-ID bits, whose normal mode positions have another meaning.</summary>
     public const int DirectorySetIdShift = 4;
 
     public static readonly Shape<TreeEntry> Codec = new(
@@ -38,20 +38,20 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
 
     public ulong Size { get; init; }
 
-    /// <summary>Of a symbolic link.</summary>
+    /// <summary>The target of a symbolic link, or empty for other entries.</summary>
     public string Link { get; init; } = "";
 
     public SpecialFile Special { get; init; }
 
-    /// <summary>The file has several names.</summary>
+    /// <summary>Whether the file has several hard links.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>The name is a hard link to a file in another directory, which decides who may read it.</summary>
+    /// <summary>Whether the name is a hard link to a file in another directory, which controls read access.</summary>
     public bool IsAway { get; init; }
 
     public string Key => Properties.MirrorKey;
 
-    /// <summary>About what it takes in a message.</summary>
+    /// <summary>The approximate serialized size of the entry, in bytes.</summary>
     public int Bytes => 400 + (3 * (Link.Length + Properties.Attributes.Sum(one => one.Key.Length + one.Value.Length)));
 
     public static TreeEntry Of(string name, FileRecord file, bool isShared) =>

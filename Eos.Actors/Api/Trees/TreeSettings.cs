@@ -3,42 +3,42 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>Who may change a tree. Stored by name.</summary>
+/// <summary>Specifies who may change a tree. The values are stored by name.</summary>
 internal enum TreeState
 {
     Writable,
 
-    /// <summary>Nobody.</summary>
+    /// <summary>The tree is read-only for everyone.</summary>
     Demoted,
 
-    /// <summary>Only its mirror.</summary>
+    /// <summary>Only the tree's mirror may change it.</summary>
     Following,
 }
 
-/// <summary>A tree as the configuration has it, under the id of its top.</summary>
+/// <summary>The settings of a tree, stored in the configuration under the id of its root directory.</summary>
 internal sealed record TreeSettings(TreeState State)
 {
-    /// <summary>No `config` command shows or replaces it.</summary>
+    /// <summary>The configuration section for trees. No <c>config</c> command shows or replaces it.</summary>
     public const string Section = "account-tree";
 
     public const int MaxTrees = 1000;
 
-    /// <summary>All its directories are marked.</summary>
+    /// <summary>Whether all directories of the tree have been marked as members.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>It exists for the notifications of a bucket only, and renames may cross its border.</summary>
+    /// <summary>Whether the tree exists only for bucket notifications, so renames may cross its boundary.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>Its marks and rows are being removed.</summary>
+    /// <summary>Whether the tree's directory marks and feed rows are being removed.</summary>
     public bool IsEnding { get; init; }
 
-    /// <summary>It grows with each failover.</summary>
+    /// <summary>The tree's term, which increases with each failover.</summary>
     public ulong Term { get; init; }
 
-    /// <summary>Tells its cursors from those of an earlier tree with the same top.</summary>
+    /// <summary>An id that distinguishes the tree's cursors from those of an earlier tree at the same root.</summary>
     public ulong Number { get; init; }
 
-    /// <summary>Renames and hard links do not cross its border.</summary>
+    /// <summary>Whether renames and hard links across the tree's boundary are rejected.</summary>
     public bool IsClosed => IsReady && !IsOpen && !IsEnding;
 
     public static string KeyOf(DirectoryId tree) => tree.Value.ToString(CultureInfo.InvariantCulture);

@@ -5,13 +5,11 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>How far the drain of a filesystem is. The master keeps it among the keys of the filesystem.</summary>
-/// <param name="State">
-/// `nodrain`, `prepare`, `waiting`, `draining`, `stalling`, `expired`, `failed` or `drained`.
-/// </param>
-/// <param name="Started">The epoch: it has not begun.</param>
-/// <param name="Total">Files at its beginning.</param>
-/// <param name="Failed">Files that could not be moved when it gave up.</param>
+/// <summary>The progress of a filesystem's drain, which the master stores in the filesystem's settings.</summary>
+/// <param name="State">One of nodrain, prepare, waiting, draining, stalling, expired, failed or drained.</param>
+/// <param name="Started">The start time, or the epoch if the drain has not started.</param>
+/// <param name="Total">The number of files at the start of the drain.</param>
+/// <param name="Failed">The number of files that could not be moved when the drain gave up.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DrainStatus(string State, Instant Started, ulong Total, ulong Failed)
 {
@@ -20,7 +18,7 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
         TotalKey = "local.drain.total",
         FailedKey = "local.drain.failed";
 
-    /// <summary>Set: the filesystem is removed when it is drained.</summary>
+    /// <summary>The key that, if set, causes the filesystem to be removed once it is drained.</summary>
     internal const string RetiresKey = "local.drain.retires";
 
     internal const string NoDrain = "nodrain",
@@ -34,7 +32,7 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
 
     internal static readonly string[] Keys = [StateKey, StartedKey, TotalKey, FailedKey, RetiresKey];
 
-    /// <summary>Files are being moved.</summary>
+    /// <summary>Whether the drain is currently moving files.</summary>
     public bool IsRunning => State is Draining or Stalling;
 
     public static DrainStatus Of(FsConfiguration keys)
@@ -50,10 +48,10 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
         );
     }
 
-    /// <summary>Files that are still there. A disk that does not report has those of its last report.</summary>
+    /// <summary>Returns the number of files left. For an offline disk, the count is from its last report.</summary>
     public ulong FilesLeft(FstProtocol.FsUsage usage) => State is NoDrain or Drained ? 0 : usage.Replicas;
 
-    /// <summary>In per cent.</summary>
+    /// <summary>Returns the progress of the drain, in percent.</summary>
     public ulong Progress(FstProtocol.FsUsage usage)
     {
         if (State == Drained)
@@ -61,14 +59,14 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
         return Total == 0 ? 0 : Math.Min(99, 100 * (Total - Math.Min(Total, usage.Replicas)) / Total);
     }
 
-    /// <summary>Until the drain expires; null: it does not run, or has no end.</summary>
+    /// <summary>Returns the time until the drain expires, or null if it is not running or has no limit.</summary>
     public TimeSpan? TimeLeft(FsConfiguration keys, Instant now)
     {
         var period = SecondsOf(keys, "drainperiod");
         return IsRunning && period > TimeSpan.Zero ? period - (now - Started) : null;
     }
 
-    /// <summary>A period of the filesystem, else the default.</summary>
+    /// <summary>Returns a duration setting of the filesystem, or the default if it is not set.</summary>
     internal static TimeSpan SecondsOf(FsConfiguration keys, string key) =>
         TimeSpan.FromSeconds(
             Math.Min(NumberOf(keys[key] is { Length: > 0 } set ? set : SpaceDefaults.All[key]), int.MaxValue)

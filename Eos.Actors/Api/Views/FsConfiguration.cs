@@ -10,17 +10,17 @@ namespace Eos.Api;
 /// </summary>
 public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> Values)
 {
-    /// <summary>Where the configuration of filesystems lies.</summary>
+    /// <summary>The configuration section that stores filesystem settings.</summary>
     public const string Section = "fs";
 
-    /// <summary>The keys that give a filesystem its place; set by `fs add`, `fs mv` and `fs rm` only.</summary>
+    /// <summary>The keys that register a filesystem. Only <c>fs add</c>, <c>mv</c> and <c>rm</c> set them.</summary>
     public const string UuidKey = "uuid",
         HostKey = "hostport",
         PathKey = "path",
         GroupKey = "schedgroup",
         UnregisteredKey = "unregistered";
 
-    /// <summary>Keys that the filesystem itself obeys.</summary>
+    /// <summary>The keys that the filesystem itself applies.</summary>
     public const string StatusKey = "configstatus",
         HeadroomKey = "headroom",
         GeotagKey = "forcegeotag";
@@ -43,24 +43,24 @@ public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> V
 
     public string this[string key] => Values.GetValueOrDefault(key, "");
 
-    /// <summary>Null: as the filesystem was started.</summary>
+    /// <summary>The configured status, or null to use the status that the filesystem started with.</summary>
     public FstProtocol.ConfigStatus? Status => IsUnregistered ? FstProtocol.ConfigStatus.Off : Parse(this[StatusKey]);
 
-    /// <summary>Bytes that stay free; null: as the filesystem was started.</summary>
+    /// <summary>The number of bytes to keep free, or null to use the value the filesystem started with.</summary>
     public ulong? Headroom => ByteCount.Parse(this[HeadroomKey]);
 
-    /// <summary>Taken out of the views by `fs rm`, until `fs add` takes it in again under the same number.</summary>
+    /// <summary>Whether <c>fs rm</c> has hidden the filesystem until <c>fs add</c> adds the same id again.</summary>
     public bool IsUnregistered => this[UnregisteredKey] == "1";
 
-    /// <summary>EOS's name for a status; null: it is none.</summary>
+    /// <summary>Parses EOS's name of a status. Returns null if the name is unknown.</summary>
     public static FstProtocol.ConfigStatus? Parse(string word) =>
         StatusByName.TryGetValue(word, out var status) ? status : null;
 
-    /// <summary>EOS's word.</summary>
+    /// <summary>Returns EOS's name for the configured status.</summary>
     public static string WordOf(FstProtocol.ConfigStatus status) =>
         StatusByName.FirstOrDefault(w => w.Value == status).Key ?? "unknown";
 
-    /// <summary>EOS's word.</summary>
+    /// <summary>Returns EOS's name for the boot status.</summary>
     public static string WordOf(FstProtocol.BootStatus status) =>
         status switch
         {
@@ -72,6 +72,6 @@ public sealed record FsConfiguration(ImmutableSortedDictionary<string, string> V
             _ => "down",
         };
 
-    /// <summary>The key in <see cref="Section"/>.</summary>
+    /// <summary>Returns the key under which a filesystem's setting is stored in <see cref="Section"/>.</summary>
     public static string KeyOf(FsId fs, string key) => $"{fs}#{key}";
 }

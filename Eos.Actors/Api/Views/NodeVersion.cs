@@ -4,13 +4,13 @@ using Akka.Actor;
 
 namespace Eos.Api;
 
-/// <summary>What runs here.</summary>
+/// <summary>The versions of the software that this process runs.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeVersion
 {
     public static string Server { get; } = ReadVersion(typeof(NodeVersion).Assembly);
 
-    /// <summary>The actor engine, by the name of its assembly and its version.</summary>
+    /// <summary>The assembly name and version of the actor engine.</summary>
     public static string Engine { get; } =
         $"{typeof(ActorSystem).Assembly.GetName().Name} {ReadVersion(typeof(ActorSystem).Assembly)}";
 

@@ -5,7 +5,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The shapes of what filesystems report.</summary>
+/// <summary>The codecs of filesystem reports.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReportShapes
 {

@@ -5,13 +5,13 @@ using System.ComponentModel;
 namespace Eos.Api;
 
 /// <summary>
-/// EOS's values of the keys of a space that nobody has set. `space status` shows them; a filesystem takes those that
-/// are its own when it is added or moved to the space.
+/// EOS's default values for the settings of a space, as <c>space status</c> shows them. A filesystem copies the
+/// per-filesystem settings when it is added or moved to the space.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceDefaults
 {
-    /// <summary>Filesystems in one group at most (0: any number), and the number of groups.</summary>
+    /// <summary>The keys for the max filesystems per group (0 for no limit) and the number of groups.</summary>
     public const string GroupSizeKey = "groupsize",
         GroupModKey = "groupmod";
 
@@ -80,12 +80,12 @@ public static class SpaceDefaults
         "drainperiod",
     ];
 
-    /// <summary>What is configured for a space over what holds without it.</summary>
+    /// <summary>Returns the defaults, overridden by the configured settings of a space.</summary>
     public static ImmutableSortedDictionary<string, string> Under(
         ImmutableSortedDictionary<string, string> configured
     ) => ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, All).SetItems(configured);
 
-    /// <summary>What a space gives to a filesystem that comes into it.</summary>
+    /// <summary>Returns the settings that a filesystem copies from a space when it joins the space.</summary>
     public static IEnumerable<KeyValuePair<string, string>> ForFilesystem(
         ImmutableSortedDictionary<string, string> configured
     )

@@ -1,6 +1,6 @@
 namespace Eos.Api;
 
-/// <summary>Sums over some filesystems. Bytes; rates in MB/s; load 0 to 1; filled and deviations in per cent.</summary>
+/// <summary>Totals over filesystems. Sizes are in bytes, rates in MB/s, load 0 to 1, and fill levels in %.</summary>
 public sealed record ViewSums(int Filesystems, int Writable)
 {
     public double LoadAverage { get; init; }
@@ -13,21 +13,21 @@ public sealed record ViewSums(int Filesystems, int Writable)
     public ulong Free { get; init; }
     public ulong Capacity { get; init; }
 
-    /// <summary>Of those that take new bytes now.</summary>
+    /// <summary>The free bytes on the filesystems that are currently writable.</summary>
     public ulong FreeRw { get; init; }
     public ulong CapacityRw { get; init; }
 
-    /// <summary>Replicas.</summary>
+    /// <summary>The number of replicas.</summary>
     public ulong Files { get; init; }
     public ulong Inodes { get; init; }
     public ulong InodesFree { get; init; }
 
-    /// <summary>What their places have in common, from the large to the small.</summary>
+    /// <summary>The longest geotag prefix that the filesystems have in common.</summary>
     public string Geotag { get; init; } = "";
 
     public double FilledAverage { get; init; }
     public double FilledSigma { get; init; }
 
-    /// <summary>The largest distance of one from the average.</summary>
+    /// <summary>The largest deviation of a filesystem's fill level from the average.</summary>
     public double FilledDeviation { get; init; }
 }

@@ -16,22 +16,24 @@ public enum Activity
     Overload = 3,
 }
 
-/// <summary>One filesystem: its last report with what is configured, and whether that report still counts.</summary>
+/// <summary>A filesystem's last report and configuration, and whether the report is still current.</summary>
 public sealed record FsView(FstProtocol.FsReport Report, Activity Active)
 {
     public FsConfiguration Configured { get; init; } = FsConfiguration.None;
 
     public FsId Id => Report.Identity.Id;
 
-    /// <summary>Whether bytes can be read from it now. `draindead` counts as lost, `empty` has nothing.</summary>
+    /// <summary>
+    /// Whether the filesystem is readable. <c>draindead</c> counts as lost; <c>empty</c> has no data.
+    /// </summary>
     public bool Serves => Active == Activity.Online && Report.Status >= FstProtocol.ConfigStatus.GroupDrain;
 }
 
-/// <summary>One node, summed over its filesystems.</summary>
-/// <param name="Name">`host:port`, or whatever it was configured as.</param>
-/// <param name="Active">Whether it reports.</param>
-/// <param name="HeartbeatAge">Since its last report.</param>
-/// <param name="Keys">What is configured.</param>
+/// <summary>The state of a node, with totals over its filesystems.</summary>
+/// <param name="Name">The node's <c>host:port</c>, or the name under which it was configured.</param>
+/// <param name="Active">Whether the node is sending reports.</param>
+/// <param name="HeartbeatAge">The time since the node's last report.</param>
+/// <param name="Keys">The configured settings.</param>
 public sealed record NodeView(
     string Name,
     string Host,
@@ -43,24 +45,22 @@ public sealed record NodeView(
     ImmutableSortedDictionary<string, string> Keys
 )
 {
-    /// <summary>
-    /// Times of files and the ends of tickets are compared between nodes: a larger difference than this is noticed.
-    /// </summary>
+    /// <summary>The max clock offset before a warning. Nodes compare file times and ticket expiry times.</summary>
     public static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
 
-    /// <summary>The key that says whether it is to serve.</summary>
+    /// <summary>The key of the setting that enables or disables the node.</summary>
     public const string StatusKey = "status";
 
-    /// <summary>`on` or `off`.</summary>
+    /// <summary>The configured status: <c>on</c> or <c>off</c>.</summary>
     public string Status => Keys.GetValueOrDefault(StatusKey, "on");
 
-    /// <summary>As its newest report has it.</summary>
+    /// <summary>The process and machine information from the node's latest report.</summary>
     public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
 
-    /// <summary>How far its clock is ahead of the clock of the node that answers.</summary>
+    /// <summary>How far this node's clock is ahead of the responding node's clock.</summary>
     public TimeSpan ClockOffset { get; init; }
 
-    /// <summary>What is wrong with its clock, in words; null: nothing that matters.</summary>
+    /// <summary>A description of the clock offset, or null if the offset is within tolerance.</summary>
     public string? ClockProblem =>
         ClockOffset.Duration() <= ClockTolerance
             ? null
@@ -70,10 +70,10 @@ public sealed record NodeView(
             );
 }
 
-/// <summary>One group.</summary>
-/// <param name="Status">on, off or drain.</param>
+/// <summary>The state of a filesystem group, with totals over its filesystems.</summary>
+/// <param name="Status"><c>on</c>, <c>off</c> or <c>drain</c>.</param>
 public sealed record GroupView(string Name, string Status, ViewSums Sums);
 
-/// <summary>One space, summed over its filesystems.</summary>
-/// <param name="Keys">What is configured.</param>
+/// <summary>The state of a space, with totals over its filesystems.</summary>
+/// <param name="Keys">The configured settings.</param>
 public sealed record SpaceView(string Name, int Groups, ViewSums Sums, ImmutableSortedDictionary<string, string> Keys);

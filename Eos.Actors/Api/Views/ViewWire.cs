@@ -3,7 +3,7 @@ using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>The shapes of views, as the gateway answers them.</summary>
+/// <summary>The codecs of the filesystem, node, group and space views in gateway responses.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewWire
 {

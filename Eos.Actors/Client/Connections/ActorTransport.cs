@@ -3,14 +3,14 @@ using Eos.Gateway;
 
 namespace Eos.Client;
 
-/// <summary>A message for a gateway.</summary>
-/// <param name="IsRepeated">Nothing has come back to it so far.</param>
+/// <summary>A message to send to a gateway.</summary>
+/// <param name="IsRepeated">Whether the message is a retry of one that got no response.</param>
 internal sealed record Outgoing(object Message, bool IsRepeated);
 
-/// <summary>Sends by actors: to the gateway of this process, or through a cluster client.</summary>
-/// <param name="connect">Sets up the way of sending within the actor that gets the replies.</param>
+/// <summary>A transport that uses actors to reach the in-process gateway or a cluster client.</summary>
+/// <param name="connect">Creates the send function, inside the actor that receives the replies.</param>
 /// <param name="end">Runs when the transport is disposed.</param>
-/// <param name="diagnose">Finds out why nothing comes back; null: nobody can.</param>
+/// <param name="diagnose">Determines why no responses arrive, or null if that is not supported.</param>
 internal sealed class ActorTransport(
     IActorRefFactory home,
     Func<IActorContext, Action<Outgoing, IActorRef>> connect,
@@ -20,7 +20,7 @@ internal sealed class ActorTransport(
 {
     private IActorRef _replies = ActorRefs.Nobody;
 
-    /// <summary>To a gateway that is at hand.</summary>
+    /// <summary>Creates a transport that sends directly to a gateway actor.</summary>
     public static ActorTransport To(IActorRefFactory home, IActorRef gateway) =>
         new(home, _ => (outgoing, sender) => gateway.Tell(outgoing.Message, sender), () => ValueTask.CompletedTask);
 
@@ -42,7 +42,7 @@ internal sealed class ActorTransport(
         return end();
     }
 
-    /// <summary>Gateways answer to this actor.</summary>
+    /// <summary>The actor that sends requests and receives the gateways' replies.</summary>
     private sealed class Replies : ReceiveActor
     {
         private readonly ITransportUser _user;

@@ -10,16 +10,16 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Client;
 
 /// <summary>
-/// The way to an instance from outside: the cluster client finds a node that answers, and another when that one falls
-/// silent. The caller's system is no member of the cluster and needs no listening port.
+/// Connects to an instance through a cluster client, which finds a responsive node and fails over to another. The
+/// caller's actor system does not join the cluster and needs no listening port.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClusterLink
 {
     /// <summary>
-    /// A link from an actor system that is there already; its configuration must contain <see cref="Configuration"/>.
+    /// Creates a link in an existing actor system, whose settings must include <see cref="Configuration"/>.
     /// </summary>
-    /// <param name="endpoints">`host:port` of the remoting of some nodes; the others are learnt from them.</param>
+    /// <param name="endpoints">The remoting <c>host:port</c> of some nodes. The others are discovered.</param>
     public static GatewayLink To(ActorSystem system, IEnumerable<string> endpoints)
     {
         var settings = new Settings(system.Settings.Config, "eos.client");
@@ -30,10 +30,9 @@ public static class ClusterLink
     }
 
     /// <summary>
-    /// A link with an actor system of its own, which ends with the link. It connects when first asked, and goes on
-    /// trying.
+    /// Creates a link that owns its own actor system. The link connects on first use and keeps retrying.
     /// </summary>
-    /// <param name="keytab">File with the client key; null: no key.</param>
+    /// <param name="keytab">The path of the file with the client key, or null for no key.</param>
     /// <param name="notices">See <see cref="GatewayLink.Notices"/>.</param>
     public static GatewayLink To(IEnumerable<string> endpoints, string? keytab, Action<string>? notices = null) =>
         new(Connect(endpoints, keytab), ClientSettings.From(new Settings(Settings.Reference, "eos.client")))
@@ -41,7 +40,7 @@ public static class ClusterLink
             Notices = notices,
         };
 
-    /// <summary>What a client's system needs: client.conf, the messages of Eos, and the client's key.</summary>
+    /// <summary>Returns a client's configuration: client.conf, the message serializers and the client key.</summary>
     public static Config Configuration(string? keytab) =>
         (keytab is null ? Config.Empty : Keytab.ReadForClient(keytab))
             .WithFallback(Settings.Embedded("client.conf"))
@@ -49,13 +48,13 @@ public static class ClusterLink
             .WithFallback(EngineReference);
 
     /// <summary>
-    /// The cluster client speaks in messages of DistributedPubSub, whose serializers come with that extension, which a
-    /// client does not start.
+    /// The default Akka settings for a client. The cluster client uses DistributedPubSub messages, but a client does
+    /// not start that extension, which would register their serializers.
     /// </summary>
     internal static Config EngineReference { get; } =
         ClusterClientReceptionist.DefaultConfig().WithFallback(DistributedPubSub.DefaultConfig());
 
-    /// <summary>By an actor system of its own, which ends with the transport.</summary>
+    /// <summary>Creates a transport with its own actor system, which is terminated with the transport.</summary>
     internal static IGatewayTransport Connect(IEnumerable<string> endpoints, string? keytab)
     {
         var system = ActorSystem.Create("eos-client", Configuration(keytab));

@@ -3,9 +3,7 @@ using Eos.Gateway;
 
 namespace Eos.Client;
 
-/// <summary>
-/// Uses the Unix sockets of this machine's nodes while one of them answers, and another transport from then on.
-/// </summary>
+/// <summary>Uses the Unix sockets of local nodes until none responds, then switches to another transport.</summary>
 internal sealed class FallbackTransport : IGatewayTransport
 {
     private readonly Func<IGatewayTransport> _open;
@@ -14,7 +12,7 @@ internal sealed class FallbackTransport : IGatewayTransport
     private volatile IGatewayTransport _current;
     private ITransportUser _user = null!;
 
-    /// <param name="open">Opens the other transport. Not called before it is needed.</param>
+    /// <param name="open">Opens the fallback transport. It is called only when needed.</param>
     public FallbackTransport(IReadOnlyList<string> paths, TimeSpan silence, Func<IGatewayTransport> open)
     {
         _open = open;

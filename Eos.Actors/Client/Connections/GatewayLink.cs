@@ -8,11 +8,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>A client's conversation with a gateway, over any transport. Safe for concurrent use.</summary>
+/// <summary>A client's connection to a gateway over any transport. This class is thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GatewayLink : IGatewayLink, ITransportUser
 {
-    /// <summary>How precisely the pauses between repetitions are kept.</summary>
+    /// <summary>The resolution of the retry timer.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
@@ -35,12 +35,10 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
 
     public TransferSettings Transfer { get; }
 
-    /// <summary>
-    /// Gets a line for people when requests wait: why no gateway answers, or which rule holds the caller up.
-    /// </summary>
+    /// <summary>A callback for messages that explain a wait: why no gateway responds, or which rule stalls.</summary>
     public Action<string>? Notices { get; init; }
 
-    /// <summary>A request waits for its answer.</summary>
+    /// <summary>Whether any request is waiting for a response.</summary>
     internal bool IsAsking
     {
         get
@@ -56,11 +54,11 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
 
     public void Notify(string text) => Notices?.Invoke(text);
 
-    /// <summary>To a gateway that is at hand.</summary>
+    /// <summary>Creates a link that sends directly to a gateway actor.</summary>
     public static GatewayLink To(IActorRefFactory home, IActorRef gateway, ClientSettings settings) =>
         new(ActorTransport.To(home, gateway), settings);
 
-    /// <summary>A disposed link waits for no credential: its requests fail at once.</summary>
+    /// <summary>Adds the transport's credentials to a claim. After disposal, returns it without waiting.</summary>
     public ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel)
     {
         var ticket = _isDisposed ? ValueTask.FromResult(claim) : _transport.ProveAsync(claim, cancel);
@@ -164,7 +162,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
             _pending.Close(new EosException(Errno.NoNetwork, problem.Text));
     }
 
-    /// <summary>The timer runs only while something waits for an answer.</summary>
+    /// <summary>Starts or stops the retry timer, which runs only while requests are pending.</summary>
     private void KeepTicking()
     {
         if (_isTicking == !_pending.IsEmpty)

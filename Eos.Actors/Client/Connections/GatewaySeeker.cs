@@ -7,9 +7,9 @@ using Eos.Remoting;
 namespace Eos.Client;
 
 /// <summary>
-/// Takes messages to a gateway, in the name of who sends them. A cluster client, which starts when a node has said what
-/// it calls itself, knows a living node. Its gateway says who it is, and then gets messages without a detour. A message
-/// to which nothing has come back goes by the cluster client again.
+/// Forwards messages to a gateway on behalf of their senders. Once a probe returns a node's own address, a cluster
+/// client is started to track a live node. After that node's gateway has identified itself, messages go directly to it.
+/// Retries go through the cluster client again.
 /// </summary>
 internal sealed class GatewaySeeker : ReceiveActor, IWithStash, IWithTimers
 {
@@ -20,7 +20,7 @@ internal sealed class GatewaySeeker : ReceiveActor, IWithStash, IWithTimers
     private IActorRef? _gateway;
     private bool _isAsked;
 
-    /// <param name="places">`host:port` of the remoting of some nodes.</param>
+    /// <param name="places">The remoting <c>host:port</c> of some nodes.</param>
     /// <param name="system">The name of the nodes' actor systems.</param>
     public GatewaySeeker(IReadOnlyList<string> places, string system)
     {
@@ -71,9 +71,7 @@ internal sealed class GatewaySeeker : ReceiveActor, IWithStash, IWithTimers
     private static ClusterClient.Send ToGateway(object message) =>
         new(GatewayProtocol.Path, message, localAffinity: true);
 
-    /// <summary>
-    /// The first answer is enough to begin; a place that has not answered by then keeps the name that it was given.
-    /// </summary>
+    /// <summary>Probes the endpoints until one responds. Those still pending keep their configured address.</summary>
     private async Task<Found> SeekAsync()
     {
         var names = ImmutableHashSet<string>.Empty;

@@ -8,7 +8,7 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>Opens the WebSocket of a node, and shows it who the caller is.</summary>
+/// <summary>Opens a WebSocket to a node and authenticates the caller.</summary>
 internal sealed class HttpDialer : IDisposable
 {
     private readonly HttpMessageInvoker _http;
@@ -27,12 +27,12 @@ internal sealed class HttpDialer : IDisposable
         _http = new HttpMessageInvoker(handler);
     }
 
-    /// <summary>Gives the ticket of Kerberos for a host; null: there is none.</summary>
+    /// <summary>A function that returns the Kerberos ticket for a host, or null if there is none.</summary>
     public Func<string, byte[]?> Tickets { get; init; } = KerberosTicketFor;
 
-    /// <returns>The connection, and how the node sees it: its protocol, and whether it passes a proxy.</returns>
-    /// <exception cref="EosException">One side refuses the other: trying again is of no use.</exception>
-    /// <exception cref="WebSocketException">The node can't be reached, or does not serve yet.</exception>
+    /// <returns>The connection, the protocol that the node reports, and whether a proxy is in between.</returns>
+    /// <exception cref="EosException">One side rejected the other, so a retry will not help.</exception>
+    /// <exception cref="WebSocketException">The node is unreachable or not ready yet.</exception>
     public async Task<(WebSocket Socket, string Protocol, bool IsProxied)> DialAsync(Uri node, CancellationToken cancel)
     {
         var socket = new ClientWebSocket();
@@ -58,7 +58,7 @@ internal sealed class HttpDialer : IDisposable
         }
     }
 
-    /// <summary>Connects to a data port through the node behind a reverse proxy.</summary>
+    /// <summary>Connects to a data port through a node that is behind a reverse proxy.</summary>
     public async ValueTask<Stream> TunnelAsync(Uri proxy, DnsEndPoint dataPort, CancellationToken cancel)
     {
         var socket = new ClientWebSocket();
@@ -104,7 +104,7 @@ internal sealed class HttpDialer : IDisposable
             : null;
     }
 
-    /// <summary>Null: the user has not logged in, or the realm does not know the host.</summary>
+    /// <summary>Returns a Kerberos ticket, or null if the user is not logged in or the host is unknown.</summary>
     private static byte[]? KerberosTicketFor(string host)
     {
         var options = new NegotiateAuthenticationClientOptions { Package = "Kerberos", TargetName = $"host/{host}" };
@@ -115,7 +115,7 @@ internal sealed class HttpDialer : IDisposable
             : null;
     }
 
-    /// <summary>Null: the failure may pass.</summary>
+    /// <summary>Returns the permanent error behind a failed handshake, or null if it may be transient.</summary>
     private Refusal? RefusalOf(ClientWebSocket socket, WebSocketException failure)
     {
         if (HeaderOf(socket, SocketFrames.RefusalHeader) is { } text)
@@ -130,7 +130,7 @@ internal sealed class HttpDialer : IDisposable
                 $"TLS has failed; SSL_CERT_FILE or SSL_CERT_DIR names further authorities: {untrusted.Message}"
             );
 
-        // A server judges the caller's certificate after the handshake, and closes without a word.
+        // A server checks the client certificate after the handshake, and rejects it by closing the connection.
         return _hasCertificate && cause is { HttpRequestError: HttpRequestError.ResponseEnded }
             ? new Refusal(Errno.AccessDenied, "it does not accept the certificate")
             : null;

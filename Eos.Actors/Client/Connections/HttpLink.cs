@@ -5,16 +5,18 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>
-/// The way to an instance for users on other machines: by the HTTP or HTTPS ports of its nodes, without the cluster
-/// key. The caller is whom its certificate or its ticket of Kerberos names, else nobody; a token in the claim counts.
+/// Connects remote users through the HTTP or HTTPS ports of the nodes, without the cluster key. A certificate, Kerberos
+/// ticket or token identifies the caller; otherwise the caller is mapped to nobody.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HttpLink
 {
-    /// <summary>A link by the first node that answers, then by the next one. It connects at once.</summary>
-    /// <param name="nodes">As `https://host:8443`.</param>
-    /// <param name="certificates">The caller's, with its private key, and then those of intermediate authorities.
-    ///     Empty: a ticket of Kerberos for `host/HOST` is shown, if the user has logged in.</param>
+    /// <summary>
+    /// Creates a link that connects at once to the first responding node, and fails over. Without a certificate, the
+    /// link uses a Kerberos ticket for <c>host/HOST</c> if the user is logged in.
+    /// </summary>
+    /// <param name="nodes">The node addresses, such as <c>https://host:8443</c>.</param>
+    /// <param name="certificates">The caller's certificate with its private key, then any intermediates.</param>
     /// <param name="notices">See <see cref="GatewayLink.Notices"/>.</param>
     public static GatewayLink To(
         IReadOnlyList<Uri> nodes,
@@ -22,9 +24,9 @@ public static class HttpLink
         Action<string>? notices = null
     ) => To(nodes, timeout => new HttpDialer(certificates, timeout), notices);
 
-    /// <summary>A link for the credential of <c>eos login</c>, which the claim carries as its token.</summary>
-    /// <param name="nodes">As <c>https://host:8443</c>.</param>
-    /// <param name="authority">A certificate authority to trust beside those of the system.</param>
+    /// <summary>Creates a link for an <c>eos login</c> credential, which the claim carries as its token.</summary>
+    /// <param name="nodes">The node addresses, such as <c>https://host:8443</c>.</param>
+    /// <param name="authority">A certificate authority to trust in addition to the system's.</param>
     /// <param name="notices">See <see cref="GatewayLink.Notices"/>.</param>
     public static GatewayLink ForLogin(
         IReadOnlyList<Uri> nodes,
@@ -32,11 +34,11 @@ public static class HttpLink
         Action<string>? notices
     ) => To(nodes, timeout => new HttpDialer([], timeout, authority) { Tickets = _ => null }, notices);
 
-    /// <summary>The same with tickets of Kerberos that are not those of this process.</summary>
+    /// <summary>Creates a link that uses the supplied Kerberos tickets instead of the process's own.</summary>
     internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
         To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);
 
-    /// <summary>A link that outlives a refusal by all nodes: requests fail only while it lasts.</summary>
+    /// <summary>Creates a link that keeps retrying when all nodes reject it, and fails requests meanwhile.</summary>
     internal static GatewayLink ForApplication(IReadOnlyList<Uri> nodes, bool usesKerberos, Action<string>? notices) =>
         To(
             nodes,

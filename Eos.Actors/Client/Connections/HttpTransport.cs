@@ -8,11 +8,11 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// Reaches nodes through their HTTP ports, with the frames of the Unix socket in a WebSocket. Uses the first node that
-/// answers, and the next one when that dies or falls silent.
+/// Connects to nodes through their HTTP ports and exchanges the Unix socket frames over a WebSocket. Uses the first
+/// node that responds, and fails over to the next if that node dies or stops responding.
 /// </summary>
-/// <param name="silence">A node from which nothing came for so long counts as dead.</param>
-/// <param name="notices">Gets a line when no node answers, once for each reason.</param>
+/// <param name="silence">The time without any data from a node after which it is considered dead.</param>
+/// <param name="notices">Receives a message when no node responds, once for each reason.</param>
 internal sealed class HttpTransport(
     IReadOnlyList<Uri> nodes,
     HttpDialer dialer,
@@ -20,10 +20,10 @@ internal sealed class HttpTransport(
     Action<string>? notices
 ) : IGatewayTransport
 {
-    /// <summary>A living node is asked for a ticket so often within the time of silence.</summary>
+    /// <summary>The number of pings (ticket requests) that are sent within one silence timeout.</summary>
     private const int QuestionsBeforeSilence = 4;
 
-    /// <summary>More messages than this that wait for a slow node are lost, and sent again.</summary>
+    /// <summary>The max number of messages queued for a slow node. Further ones are dropped and retried.</summary>
     private const int MaxWaiting = 4096;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -32,10 +32,10 @@ internal sealed class HttpTransport(
     private volatile TaskCompletionSource<Pass> _pass = NewPass();
     private volatile ChannelWriter<byte[]>? _outbox;
 
-    /// <summary>The reverse proxy through which the node was reached; null: there is none.</summary>
+    /// <summary>The reverse proxy through which the node was reached, or null if there is none.</summary>
     private volatile Uri? _proxy;
 
-    /// <summary>Whether it keeps trying after all nodes have refused the caller.</summary>
+    /// <summary>Whether the transport keeps retrying after all nodes have rejected the caller.</summary>
     public bool OutlivesRefusals { get; init; }
 
     public void Start(ITransportUser user) => _ = Task.Run(() => RunAsync(user));
@@ -86,7 +86,7 @@ internal sealed class HttpTransport(
         } while (await timer.WaitForNextTickAsync().ConfigureAwait(false));
     }
 
-    /// <summary>One connection, from its beginning to its end. Null: the node has answered; else why not.</summary>
+    /// <summary>Runs one connection until it ends. Returns null if the node responded, or else the error.</summary>
     private async Task<Exception?> TryAsync(Uri node, ITransportUser user)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
@@ -158,7 +158,7 @@ internal sealed class HttpTransport(
             await stream.WriteAsync(frame, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>A data port that is known by the loopback address is on the machine of the node.</summary>
+    /// <summary>Replaces a loopback address in a redirect with the host of the node that sent it.</summary>
     private static IReply SeenFrom(Uri node, IReply reply) =>
         reply is Redirect redirect && IPAddress.TryParse(redirect.Host, out var host) && IPAddress.IsLoopback(host)
             ? redirect with
@@ -178,6 +178,6 @@ internal sealed class HttpTransport(
 
     private static TaskCompletionSource<Pass> NewPass() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>What a node wants to see in each request.</summary>
+    /// <summary>The credentials that a node requires in each request.</summary>
     private sealed record Pass(string Ticket, string Protocol);
 }

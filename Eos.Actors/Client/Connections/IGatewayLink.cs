@@ -3,24 +3,24 @@ using Eos.Gateway;
 namespace Eos.Client;
 
 /// <summary>
-/// How requests reach a gateway. It repeats an unanswered request until the token is cancelled, and acknowledges what
-/// is streamed.
+/// Sends requests to a gateway. It retries an unanswered request until the caller cancels it, and acknowledges streamed
+/// responses.
 /// </summary>
 public interface IGatewayLink : IAsyncDisposable
 {
-    /// <summary>How bytes are moved by who has this link.</summary>
+    /// <summary>The data transfer settings for clients that use this link.</summary>
     TransferSettings Transfer { get; }
 
-    /// <summary>What the caller claims, with the credential that this way has for it, if it has one.</summary>
+    /// <summary>Adds the link's credentials, if it has any, to the caller's claim.</summary>
     ValueTask<GatewayProtocol.Claim> ProveAsync(GatewayProtocol.Claim claim, CancellationToken cancel) =>
         ValueTask.FromResult(claim);
 
-    /// <summary>Tells whoever waits what it is that he waits for.</summary>
+    /// <summary>Reports to the user why a request is waiting.</summary>
     void Notify(string text) { }
 
     /// <summary>
-    /// The replies to one request in order; the last one is a <see cref="GatewayProtocol.IFinal"/> and never
-    /// <see cref="GatewayProtocol.Unknown"/>.
+    /// Sends a request and returns its replies in order. The last is a stall or a <see cref="GatewayProtocol.IFinal"/>,
+    /// but never <see cref="GatewayProtocol.Unknown"/>.
     /// </summary>
     IAsyncEnumerable<GatewayProtocol.IReply> AskAsync(GatewayProtocol.IRequest request, CancellationToken cancel);
 }

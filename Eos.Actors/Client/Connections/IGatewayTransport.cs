@@ -5,23 +5,21 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>
-/// Carries the messages of one client to a gateway, and the replies back. It may lose messages:
-/// <see cref="GatewayLink"/> sends them again.
+/// Carries one client's messages to a gateway, and the replies back. Messages may be lost; <see cref="GatewayLink"/>
+/// retries them.
 /// </summary>
 internal interface IGatewayTransport : IAsyncDisposable
 {
-    /// <summary>Begins to connect. Called once, before anything is sent.</summary>
+    /// <summary>Starts connecting. Called once, before anything is sent.</summary>
     void Start(ITransportUser user);
 
-    /// <summary>Never blocks.</summary>
+    /// <summary>Sends a message without blocking.</summary>
     void Send(object message);
 
-    /// <summary>
-    /// Sends a message to which nothing has come back, by another way if the transport has one. Never blocks.
-    /// </summary>
+    /// <summary>Resends an unanswered message without blocking, over another route if there is one.</summary>
     void SendAgain(object message) => Send(message);
 
-    /// <summary>The claim together with the credential that this transport has for it, if it has one.</summary>
+    /// <summary>Adds the transport's credentials, if it has any, to the claim.</summary>
     ValueTask<GatewayProtocol.Claim> ProveAsync(GatewayProtocol.Claim claim, CancellationToken cancel) =>
         ValueTask.FromResult(claim);
 
@@ -29,18 +27,18 @@ internal interface IGatewayTransport : IAsyncDisposable
     ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
         PinnedTls.DialAsync(dataPort, cancel);
 
-    /// <summary>Why nothing comes back. Null: a node is connected, or the transport can't tell.</summary>
+    /// <summary>Returns why no responses arrive, or null if a node is connected or the cause is unknown.</summary>
     ValueTask<LinkProblem?> DiagnoseAsync(CancellationToken cancel) => ValueTask.FromResult<LinkProblem?>(null);
 }
 
-/// <summary>Whom a transport tells what happens. Any thread may call.</summary>
+/// <summary>Receives the events of a transport. The methods may be called on any thread.</summary>
 internal interface ITransportUser
 {
     void HandleReply(GatewayProtocol.IReply reply);
 
-    /// <summary>Another gateway than before answers from now on.</summary>
+    /// <summary>Called when the transport has connected to a different gateway.</summary>
     void HandleNewGateway();
 
-    /// <summary>No reply will come any more.</summary>
+    /// <summary>Called when the transport has closed and no more replies will arrive.</summary>
     void HandleClosed();
 }

@@ -5,15 +5,15 @@ using Eos.Remoting;
 namespace Eos.Client;
 
 /// <summary>
-/// The secret of an instance in a file, as configuration of the engine: whoever has the client key may connect, as a
-/// node or as a client that acts in any user's name (as with EOS's sss keytab).
+/// Reads the keytab, the file that holds an instance's secret as Akka configuration. As with EOS's sss keytab, anyone
+/// with the client key may connect as a node or as a client that acts as any user.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Keytab
 {
     private const string Certificate = "akka.remote.dot-netty.tcp.ssl.certificate";
 
-    /// <summary>What the file holds, made first if there is none; only its owner may read it.</summary>
+    /// <summary>Reads the keytab. If it does not exist, first creates it, readable only by its owner.</summary>
     public static Config OpenOrCreate(string path)
     {
         if (!File.Exists(path))
@@ -21,17 +21,16 @@ public static class Keytab
         return Read(path);
     }
 
-    /// <summary>
-    /// What the file holds; <see cref="ConfigurationException"/> when it is damaged or holds no client key.
-    /// </summary>
+    /// <summary>Reads the keytab.</summary>
+    /// <exception cref="ConfigurationException">The file is damaged or has no client key.</exception>
     public static Config Read(string path) => KeyFile.Read(path);
 
-    /// <summary>The client key in the file, which is made first if there is none.</summary>
+    /// <summary>Returns the client key from the keytab, creating the file if it does not exist.</summary>
     public static string ClientKeyOf(string path) => OpenOrCreate(path).GetString(KeyFile.ClientKey);
 
     /// <summary>
-    /// What a client takes from the file: the keys, and the certificate that nodes with a certificate file ask for, if
-    /// it names one.
+    /// Reads the settings that a client needs from the keytab: the keys and, if specified, the certificate that nodes
+    /// with a certificate file require.
     /// </summary>
     public static Config ReadForClient(string path)
     {

@@ -1,5 +1,5 @@
 namespace Eos.Client;
 
-/// <summary>Why a client hears nothing, as it is told to whoever waits.</summary>
-/// <param name="IsFinal">Trying on is of no use: requests end with this text.</param>
+/// <summary>Describes, for the user, why a client receives no responses.</summary>
+/// <param name="IsFinal">Whether retrying is pointless, so that requests fail with this text.</param>
 internal sealed record LinkProblem(string Text, bool IsFinal = false);

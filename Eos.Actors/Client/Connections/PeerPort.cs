@@ -11,23 +11,23 @@ using Eos.Transfers;
 
 namespace Eos.Client;
 
-/// <summary>The data ports of other nodes: <see cref="IPeers"/> by HTTP.</summary>
+/// <summary>Implements <see cref="IPeers"/> over HTTP, to reach the data ports of other nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerPort(TimeSpan patience) : IPeers
 {
-    /// <summary>Query key of a read: only the blocks of its range need to be good.</summary>
+    /// <summary>The query key of a read for which only the blocks in its range must be intact.</summary>
     internal const string PartQuery = "part";
 
-    /// <summary>Query key of a read: its <see cref="ChainGrant.Pin"/>.</summary>
+    /// <summary>The query key that holds the <see cref="ChainGrant.Pin"/> of a read.</summary>
     internal const string PinQuery = "pin";
 
-    /// <summary>Query key of a GET that makes the pin, which lasts until the client closes the connection.</summary>
+    /// <summary>The query key of a GET that creates a pin, which lasts until the connection is closed.</summary>
     internal const string HoldQuery = "hold";
 
-    /// <summary>Query key of a PUT that brings a stripe from <see cref="StripeRebuild"/>.</summary>
+    /// <summary>The query key of a PUT that uploads a stripe from <see cref="StripeRebuild"/>.</summary>
     internal const string RebuiltQuery = "rebuilt";
 
-    /// <summary>Header of a whole replica or stripe: <see cref="BlockHoles.ToText"/>.</summary>
+    /// <summary>The header with the holes of a whole replica or stripe (<see cref="BlockHoles.ToText"/>).</summary>
     internal const string HolesHeader = "X-Eos-Holes";
 
     private readonly HttpClient _http = DirectHttp.Client(patience);
@@ -35,10 +35,10 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     public TimeSpan Patience => patience;
 
-    /// <summary>The keys that data ports with TLS show; null: this node has none.</summary>
+    /// <summary>The keys that TLS data ports present, or null if this node has none.</summary>
     internal KeyRing? Ring { get; init; }
 
-    /// <summary>The filesystems of this node, whose stripes are read directly; null: none is.</summary>
+    /// <summary>This node's filesystems, whose stripes are read directly, or null if there are none.</summary>
     internal (
         IReadOnlyDictionary<FsId, IFilesystemGate> Gates,
         Transfers.TransferSettings Settings
@@ -61,7 +61,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         request.Content = new Body(size, write);
         if (to.Capability.Updates is not null)
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
-        request.Headers.ExpectContinue = true; // a refusal comes before the bytes leave
+        request.Headers.ExpectContinue = true; // Get a rejection before the body is sent.
         using var response = await SendAsync(to, request, cancel);
         var sums = response.Headers.TryGetValues("Digest", out var values) ? DigestHeader.Read(values.First()) : null;
         var stored =
@@ -119,7 +119,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
 
     async Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
     {
-        // A server without pins sends one byte.
+        // A server that does not support pins sends just one byte.
         using var request = RequestFor(HttpMethod.Get, at, $"&{HoldQuery}=1&{PartQuery}=1");
         request.Headers.Range = new RangeHeaderValue(0, 0);
         return await SendInTimeAsync(at, request, cancel);
@@ -138,7 +138,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     private BatchSender BatchesTo(ChainGrant to) =>
         _batches.GetOrAdd(to.Place, static (_, port) => new BatchSender(port.SendBatchAsync), this);
 
-    /// <summary>The capability of the first entry lets the request in.</summary>
+    /// <summary>Sends a batch of replica operations, authorized by the capability of the first entry.</summary>
     private async Task<ImmutableArray<ReplicaBatch.Outcome>> SendBatchAsync(
         ChainGrant to,
         ImmutableArray<ReplicaBatch.Entry> entries
@@ -160,7 +160,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
         catch (Exception broken) when (broken is not PeerFault)
         {
-            throw Broken(to, broken); // many wait for this answer, so nothing else may come of it
+            throw Broken(to, broken); // All waiters of the batch expect a PeerFault.
         }
     }
 
@@ -171,7 +171,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             $"filesystem {place.Place.Fs} did not answer for {patience.TotalSeconds:0} s"
         );
 
-    /// <summary>The answer's header; <see cref="PeerFault"/> when it does not come in time.</summary>
+    /// <summary>Sends a request. Throws <see cref="PeerFault"/> if the response headers time out.</summary>
     private async Task<HttpResponseMessage> SendInTimeAsync(
         ChainGrant from,
         HttpRequestMessage request,
@@ -223,7 +223,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
     }
 
-    /// <summary>A connection to a place that broke.</summary>
+    /// <summary>Creates the fault for a broken connection to a location.</summary>
     private static PeerFault Broken(ChainGrant place, Exception failure) =>
         new(
             place.Place.Fs,

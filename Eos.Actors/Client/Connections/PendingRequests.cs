@@ -5,11 +5,11 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// The requests of a client that have no answer yet. Repeats each of them ever more slowly, and hands on the parts of a
-/// streamed reply once and in order. Not safe for concurrent use.
+/// Tracks a client's unanswered requests. Retries each with exponential backoff, and delivers the parts of a streamed
+/// reply once and in order. This class is not thread-safe.
 /// </summary>
-/// <param name="send">Sends to a gateway. What gets lost is sent again.</param>
-/// <param name="sendAgain">The same for a message that may have been lost before.</param>
+/// <param name="send">Sends a message to a gateway. Lost messages are retried.</param>
+/// <param name="sendAgain">Resends a message that may have been lost.</param>
 internal sealed class PendingRequests(
     ClientSettings settings,
     Action<object> send,
@@ -34,7 +34,7 @@ internal sealed class PendingRequests(
         send(request);
     }
 
-    /// <summary>Nobody waits for the answer any more. The gateway is told if it may still be at work.</summary>
+    /// <summary>Stops tracking a request. If it is a tree walk, notifies the gateway to cancel it.</summary>
     public void Forget(OpId op)
     {
         if (_pending.Remove(op, out var asked) && IsWalk(asked.Request))
@@ -58,14 +58,14 @@ internal sealed class PendingRequests(
         }
     }
 
-    /// <summary>The caller has taken this part, so the gateway may send another one.</summary>
+    /// <summary>Acknowledges a part that the caller has consumed, so that the gateway may send another.</summary>
     public void Consumed(TreePart part)
     {
         if (_pending.TryGetValue(part.Op, out var asked) && asked.Run == part.Run)
             send(new Acknowledge(part.Op, part.Run, part.Sequence));
     }
 
-    /// <summary>Sends something that any living gateway answers at once, in the name of who waits.</summary>
+    /// <summary>Pings the gateway with a version request, using the identity of a pending request.</summary>
     public void AskForLife()
     {
         if (_pending.Count > 0)
@@ -80,7 +80,7 @@ internal sealed class PendingRequests(
             );
     }
 
-    /// <summary>Sends again what has waited long enough.</summary>
+    /// <summary>Resends the requests whose retry time has passed.</summary>
     public void RepeatOverdue()
     {
         var now = clock.Now;
@@ -92,15 +92,15 @@ internal sealed class PendingRequests(
         }
     }
 
-    /// <summary>Sends everything again: another gateway answers from now on, and knows of none of it.</summary>
+    /// <summary>Resends all requests after a switch to another gateway, which has not received them.</summary>
     public void RepeatAll()
     {
         foreach (var asked in _pending.Values)
             sendAgain(asked.Request);
     }
 
-    /// <summary>No answer will come any more, to what is asked later neither.</summary>
-    /// <param name="reason">What those who wait get; null: the end of the replies.</param>
+    /// <summary>Ends all pending and future requests.</summary>
+    /// <param name="reason">The exception for the callers, or null to just end their replies.</param>
     public void Close(Exception? reason = null)
     {
         _isClosed = true;
@@ -110,7 +110,7 @@ internal sealed class PendingRequests(
         _pending.Clear();
     }
 
-    /// <summary>Parts of one run count once and in order. Another run begins again.</summary>
+    /// <summary>Delivers the parts of a run once and in order. A new run restarts the sequence.</summary>
     private void ReceivePart(TreePart part)
     {
         if (!_pending.TryGetValue(part.Op, out var asked))
@@ -122,7 +122,7 @@ internal sealed class PendingRequests(
         _pending[part.Op] = asked with { Run = part.Run, Taken = part.Sequence, Next = clock.Now + asked.Pause };
     }
 
-    /// <summary>The outcome is unknown: the same operation id is asked for again soon.</summary>
+    /// <summary>Schedules an early retry, with the same operation id, after an unknown outcome.</summary>
     private void AskAgainSoon(OpId op)
     {
         if (_pending.TryGetValue(op, out var asked))

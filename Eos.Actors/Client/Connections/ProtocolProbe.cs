@@ -5,17 +5,17 @@ using System.Security.Authentication;
 namespace Eos.Client;
 
 /// <summary>
-/// Identifies the protocol of a port that closes connections without a response. A node that is stopping does that too,
-/// so only a positive answer shows that the port is the wrong one.
+/// Identifies the protocol of a port that closes connections without a response. A stopping node does that too, so only
+/// a positive result shows that the port is the wrong one.
 /// </summary>
 internal static class ProtocolProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Five integers: 0, 0, 0, 4 and 2012.</summary>
+    /// <summary>The XRootD client handshake, which is five integers: 0, 0, 0, 4 and 2012.</summary>
     private static readonly byte[] XRootDHandshake = [.. new byte[15], 4, 0, 0, 0x07, 0xdc];
 
-    /// <summary>Stream 0, status 0 and a body of 8 bytes.</summary>
+    /// <summary>The expected XRootD response header: stream 0, status 0 and a body length of 8.</summary>
     private static readonly byte[] XRootDResponse = [.. new byte[7], 8];
 
     public static Task<bool> IsXRootDAsync(Uri endpoint, CancellationToken cancel) =>
@@ -52,7 +52,7 @@ internal static class ProtocolProbe
                 }
                 catch (AuthenticationException)
                 {
-                    // The callback rejects every certificate.
+                    // This is expected, because the callback rejects every certificate.
                 }
                 return hasCertificate;
             },

@@ -4,9 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>
-/// This instance sends who asks to another one, by a route of the path or by a rule of access (EREMOTE).
-/// </summary>
+/// <summary>The EREMOTE error: a path route or an access rule redirects the caller to another instance.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RoutedException(GatewayProtocol.Elsewhere to) : EosException(Errno.Remote, TextOf(to))
 {

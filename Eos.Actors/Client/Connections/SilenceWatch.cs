@@ -3,12 +3,12 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>
-/// Notices that requests wait and nothing comes back, finds out why, and says so once for each reason. First the
-/// gateway is asked for a sign of life: some work simply takes long.
+/// Detects that pending requests get no response, diagnoses the cause, and reports each cause once. It pings the
+/// gateway first, because some requests are just slow.
 /// </summary>
-/// <param name="askForLife">Sends something that any living gateway answers at once.</param>
-/// <param name="diagnose">Finds out what is wrong; null: nothing is.</param>
-/// <param name="report">Gets each new problem.</param>
+/// <param name="askForLife">Sends a request that any live gateway answers immediately.</param>
+/// <param name="diagnose">Returns the problem, or null if there is none.</param>
+/// <param name="report">Receives each new problem.</param>
 internal sealed class SilenceWatch(
     Action askForLife,
     Func<CancellationToken, ValueTask<LinkProblem?>> diagnose,
@@ -27,14 +27,14 @@ internal sealed class SilenceWatch(
     private bool _isDiagnosing;
     private string _lastText = "";
 
-    /// <summary>Something came from the gateway, or a request was sent while none waited.</summary>
+    /// <summary>Resets the silence timer when a reply arrives, or when a request is sent on an idle link.</summary>
     public void HandleSign()
     {
         _lastSign = clock.Now;
         _hasAsked = false;
     }
 
-    /// <summary>Called now and then while requests wait.</summary>
+    /// <summary>Pings or diagnoses the link if due. Called periodically while requests are pending.</summary>
     public void Check()
     {
         var now = clock.Now;
@@ -47,7 +47,7 @@ internal sealed class SilenceWatch(
             Diagnose();
     }
 
-    /// <summary>Looks for the reason, unless it has done so recently.</summary>
+    /// <summary>Starts a diagnosis, unless one is running or ran recently.</summary>
     public void Diagnose()
     {
         var now = clock.Now;
@@ -71,7 +71,7 @@ internal sealed class SilenceWatch(
         }
         catch (OperationCanceledException)
         {
-            // no reason was found in time: the next look may find one
+            // The diagnosis timed out. The next one may find the cause.
         }
         finally
         {

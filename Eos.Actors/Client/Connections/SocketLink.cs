@@ -3,20 +3,19 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>
-/// The way to an instance from a machine on which one of its nodes runs: by Unix socket, without a key and without an
-/// actor system.
-/// </summary>
+/// <summary>Connects through the Unix socket of a local node, without a key or an actor system.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SocketLink
 {
-    /// <summary>A link by one socket. It connects at once, and again for as long as it is there.</summary>
+    /// <summary>Creates a link over one socket. It connects immediately and reconnects until disposed.</summary>
     public static GatewayLink To(string path) => To([path], null);
 
-    /// <summary>A link by the first of some sockets that answers, then by the next one.</summary>
+    /// <summary>Creates a link over the first socket that responds, with failover to the others.</summary>
     /// <param name="notices">See <see cref="GatewayLink.Notices"/>.</param>
-    /// <param name="otherwise">The endpoints and the key file of the network, for when no socket answers any more;
-    ///     null: the sockets are tried for ever.</param>
+    /// <param name="otherwise">
+    /// The network endpoints and key file to fall back to when no socket responds, or null to retry the sockets
+    /// indefinitely.
+    /// </param>
     public static GatewayLink To(
         IReadOnlyList<string> paths,
         (IReadOnlyList<string> Endpoints, string KeyFile)? otherwise,

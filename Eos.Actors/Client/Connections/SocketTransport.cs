@@ -5,20 +5,20 @@ using Eos.Gateway;
 namespace Eos.Client;
 
 /// <summary>
-/// Reaches nodes of this machine through their Unix sockets. The kernel tells a node which user is at the other end, so
-/// no key is needed and nothing can be claimed. Uses the first socket that answers, and the next one when that node
-/// dies or falls silent.
-/// <para>
-/// A thread that blocks, not async methods: compiling those at start would take a third of the time of a short command.
-/// </para>
+/// Connects to local nodes through their Unix sockets. The kernel reports the peer's user to the node, so no key is
+/// needed and the identity cannot be forged. Uses the first socket that responds, and fails over to the next if that
+/// node dies or stops responding.
 /// </summary>
-/// <param name="paths">Sockets of nodes of one instance; at least one.</param>
-/// <param name="silence">A node from which nothing came for so long counts as dead.</param>
-/// <param name="noneAnswers">Called once, when no socket answers any more; null: they are tried for ever.</param>
+/// <remarks>
+/// Uses a blocking thread, because JIT-compiling async methods would take a third of a short command's time.
+/// </remarks>
+/// <param name="paths">The sockets of one or more nodes of the same instance.</param>
+/// <param name="silence">The time without any data from a node after which it is considered dead.</param>
+/// <param name="noneAnswers">Called once when no socket responds, or null to retry indefinitely.</param>
 internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan silence, Action? noneAnswers)
     : IGatewayTransport
 {
-    /// <summary>A living node is asked for a ticket so often within the time of silence.</summary>
+    /// <summary>The number of pings (ticket requests) that are sent within one silence timeout.</summary>
     private const int QuestionsBeforeSilence = 4;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -45,12 +45,12 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
             _ticket.Task.IsCompleted ? null : new LinkProblem($"no node of this machine answers yet: {_problem}")
         );
 
-    /// <summary>The thread ends by itself, soon: nothing waits for it.</summary>
+    /// <summary>Closes the connection without waiting for the thread, which exits shortly afterwards.</summary>
     public ValueTask DisposeAsync()
     {
         _closing.Set();
         lock (_sending)
-            Disconnect(); // the kernel still delivers what was sent before
+            Disconnect(); // The kernel still delivers data that was already sent.
         return ValueTask.CompletedTask;
     }
 
@@ -73,7 +73,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         }
     }
 
-    /// <summary>One connection, from its beginning to its end. False: no node answered.</summary>
+    /// <summary>Runs one connection until it ends. Returns false if the node never responded.</summary>
     private bool Converse(string path, ITransportUser user)
     {
         var answered = false;
@@ -107,7 +107,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         return answered;
     }
 
-    /// <summary>The next message, or the text of a ticket; null: the node has closed.</summary>
+    /// <summary>Receives the next message or ticket. Returns null if the node has closed the connection.</summary>
     private object? Receive(Socket socket)
     {
         Span<byte> header = stackalloc byte[SocketFrames.HeaderSize];
@@ -118,8 +118,8 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         return Fill(socket, rest) ? SocketFrames.ReadRest(rest, manifest) : null;
     }
 
-    /// <summary>False: the node has closed.</summary>
-    /// <exception cref="SocketException">It is silent, or gone.</exception>
+    /// <summary>Fills the buffer from the socket. Returns false if the node has closed the connection.</summary>
+    /// <exception cref="SocketException">The node timed out or the connection failed.</exception>
     private bool Fill(Socket socket, Span<byte> bytes)
     {
         var questions = 0;
@@ -141,7 +141,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         return true;
     }
 
-    /// <summary>What can't be sent now is lost, and sent again by who waits for its answer.</summary>
+    /// <summary>Sends a frame, or drops it if that fails. The link retries unanswered requests.</summary>
     private void SendFrame(byte[] frame)
     {
         lock (_sending)
@@ -155,12 +155,12 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
             }
             catch (SocketException)
             {
-                Disconnect(); // half a frame may have gone out
+                Disconnect(); // A partial frame may have been sent.
             }
         }
     }
 
-    /// <summary>Ends the connection, which the thread then notices.</summary>
+    /// <summary>Shuts down the connection, which the receiving thread then detects.</summary>
     private void Disconnect()
     {
         try
@@ -169,7 +169,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         }
         catch (SocketException)
         {
-            // the other end was quicker
+            // The peer has already closed the connection.
         }
         _connected = null;
     }

@@ -4,19 +4,17 @@ using Eos.Api;
 
 namespace Eos.Client;
 
-/// <summary>
-/// POSIX ACLs as Linux passes them in extended attributes: a version, then tag, bits and id of each entry.
-/// </summary>
+/// <summary>Converts POSIX ACLs to and from Linux's xattr format: a version, then (tag, bits, id) entries.</summary>
 internal static class AclAttributes
 {
     private const int Version = 2,
         HeaderSize = 4,
         EntrySize = 8;
 
-    /// <summary>Linux numbers the tags by powers of two, in this order. Capitals have an id.</summary>
+    /// <summary>The tags in the order of their Linux bit values. Uppercase marks entries with an id.</summary>
     private const string Tags = "uUgGmo";
 
-    /// <summary>The attribute of the instance that holds it. Null: the name is no ACL's.</summary>
+    /// <summary>Returns the Eos attribute key for a Linux ACL attribute, or null for any other name.</summary>
     public static string? KeyOf(string name) =>
         name switch
         {
@@ -35,7 +33,7 @@ internal static class AclAttributes
 
     public static byte[] Encode(PosixAcl acl)
     {
-        // Linux needs a mask beside named entries.
+        // Linux requires a mask entry if there are named entries.
         if (acl.IsExtended && acl.Find('m') is null)
             acl = PosixAcl.Of(acl.Entries.Add(new('m', null, (acl.Mode >> 3) & 7)));
         List<uint> fields = [Version];
@@ -47,7 +45,7 @@ internal static class AclAttributes
         return MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(fields)).ToArray();
     }
 
-    /// <summary>The kernel has validated the bytes.</summary>
+    /// <summary>Decodes an ACL attribute that the kernel has already validated.</summary>
     public static PosixAcl Decode(ReadOnlySpan<byte> bytes)
     {
         var entries = new List<PosixAclEntry>();

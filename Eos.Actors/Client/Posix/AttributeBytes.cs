@@ -5,7 +5,7 @@ using Eos.Api;
 
 namespace Eos.Client;
 
-/// <summary>Converts between the values of extended attributes, which are any bytes, and stored text.</summary>
+/// <summary>Converts between binary extended attribute values and their stored text form.</summary>
 internal static class AttributeBytes
 {
     public static string Encode(ReadOnlySpan<byte> value) =>

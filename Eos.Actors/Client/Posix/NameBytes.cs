@@ -7,8 +7,8 @@ using Eos.Api;
 namespace Eos.Client;
 
 /// <summary>
-/// Converts between the kernel's names, which are any bytes, and those of the instance, which are Unicode. A byte that
-/// is not part of UTF-8 is stored as the private character U+EF00 plus its value.
+/// Converts between kernel file names, which are arbitrary bytes, and the Unicode names of Eos. A byte that is not
+/// valid UTF-8 is stored as the private-use character U+EF00 plus its value.
 /// </summary>
 internal static class NameBytes
 {
@@ -33,21 +33,20 @@ internal static class NameBytes
         return text.ToString();
     }
 
-    /// <summary>A character that keys of attributes cannot have becomes U+EF00 and four hexadecimal digits.</summary>
+    /// <summary>Escapes each character that is invalid in an attribute key as U+EF00 and four hex digits.</summary>
     public static string ToKey(string name) =>
         string.Concat(
             name.Select(letter => AttributeKeys.Allows(letter) ? $"{letter}" : $"{KeyEscape}{(int)letter:x4}")
         );
 
-    /// <summary>Keys that other protocols have stored stay, if they would become another key.</summary>
+    /// <summary>Unescapes a key. A key from another protocol that would not round-trip stays unchanged.</summary>
     public static string FromKey(string key)
     {
         var name = EscapedLetter.Replace(key, found => $"{(char)Convert.ToInt32(found.Value[1..], 16)}");
         return ToKey(name) == key && !name.Contains('\0', StringComparison.Ordinal) ? name : key;
     }
 
-    /// <summary>Other protocols can store those characters too. They stay if their bytes would be another name.
-    /// </summary>
+    /// <summary>Encodes a name. Escape characters from other protocols stay if they would not round-trip.</summary>
     public static byte[] ToBytes(string name)
     {
         if (!name.AsSpan().ContainsAnyInRange(FirstEscape, LastEscape))

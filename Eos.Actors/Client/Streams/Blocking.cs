@@ -1,9 +1,9 @@
 namespace Eos.Client;
 
-/// <summary>Waits for asynchronous work where a .NET interface is synchronous.</summary>
+/// <summary>Runs asynchronous work to completion for synchronous .NET interfaces.</summary>
 internal static class Blocking
 {
-    /// <summary>The work runs on the thread pool, so it does not need the caller's synchronization context.</summary>
+    /// <summary>Runs the work on the thread pool, independent of the caller's synchronization context.</summary>
     public static T Run<T>(Func<Task<T>> work) => Task.Run(work).GetAwaiter().GetResult();
 
     /// <inheritdoc cref="Run{T}"/>

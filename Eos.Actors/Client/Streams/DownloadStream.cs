@@ -5,8 +5,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>One version of a file, for reading at any position. A read of another version fails with ESTALE.</summary>
-/// <param name="opened">The response to the open, which names the version.</param>
+/// <summary>A seekable stream over one version of a file. Reads fail with ESTALE if that version is gone.</summary>
+/// <param name="opened">The response to the open, which identifies the version.</param>
 internal sealed class DownloadStream(EosClient client, string path, Redirect opened) : Stream
 {
     private readonly Redirect _version = opened;
@@ -14,13 +14,13 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
     private long _position;
     private bool _isDisposed;
 
-    /// <summary>Bytes that were returned are wrong, so no later read may succeed.</summary>
+    /// <summary>The checksum error, if returned data was found to be corrupt. All later reads throw it.</summary>
     private EosException? _failure;
 
-    /// <summary>The location to try first, so that a seek needs no gateway. Null after it has failed.</summary>
+    /// <summary>The location to try first, so that a seek needs no gateway request. Null after a failure.</summary>
     private Redirect? _location = opened;
 
-    /// <summary>The token of the read that is running.</summary>
+    /// <summary>The cancellation token of the current read.</summary>
     private CancellationToken _cancel;
 
     public override bool CanRead => !_isDisposed;
@@ -41,8 +41,8 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         }
     }
 
-    /// <summary>Opens the current version. A small file comes with the response.</summary>
-    /// <param name="expected">What the file was a moment ago. ESTALE if it has changed. Null: any version.</param>
+    /// <summary>Opens the current version of a file. A small file arrives inline with the response.</summary>
+    /// <param name="expected">The entry that the file must still match (else ESTALE), or null for any.</param>
     public static async Task<Stream> OpenAsync(EosClient client, string path, Entry? expected, CancellationToken cancel)
     {
         var opened = await client.AskAsync<Redirect>(head => new OpenRead(head, path) { TakesBytes = true }, cancel);
@@ -107,8 +107,8 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
     }
 
     /// <summary>
-    /// The server closes the connection of an idle reader, and a location expires. Neither says that the replica is
-    /// bad, so a download that may have met one of them is followed by a new one.
+    /// Reads from the download. Servers close idle connections, and locations expire. Neither means that the replica is
+    /// bad, so a download that may have failed for either reason is restarted.
     /// </summary>
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
     {

@@ -20,7 +20,7 @@ public static class EosStreams
         return DownloadStream.OpenAsync(client.NotNull(path), path, expected: null, cancellationToken);
     }
 
-    /// <summary>Begins a new file, which replaces an existing one when it is committed.</summary>
+    /// <summary>Starts uploading a new file, which replaces an existing one when it is committed.</summary>
     /// <param name="client">The client.</param>
     /// <param name="path">The path of the file. Its directory must exist.</param>
     /// <param name="cancellationToken">Cancels the open. Each write and the commit take their own tokens.</param>
@@ -31,7 +31,7 @@ public static class EosStreams
         CancellationToken cancellationToken
     ) => client.CreateAsync(path, null, cancellationToken);
 
-    /// <summary>Begins a new file with an announced size, a checksum type or a condition.</summary>
+    /// <summary>Starts uploading a new file with options such as its size, checksum type or a condition.</summary>
     /// <param name="client">The client.</param>
     /// <param name="path">The path of the file. Its directory must exist.</param>
     /// <param name="options">How to store the file, or null for the defaults.</param>

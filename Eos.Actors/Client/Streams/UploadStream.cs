@@ -13,12 +13,10 @@ namespace Eos.Client;
 /// </summary>
 public sealed class UploadStream : Stream
 {
-    /// <summary>Bytes are handed to the upload in pieces of this size. A smaller file is sent at its commit.</summary>
+    /// <summary>The size of the chunks passed to the upload, in bytes. A smaller file is sent at commit.</summary>
     private const int PieceSize = 1 << 20;
 
-    /// <summary>
-    /// Once the transfer runs, a slow writer's bytes are sent this often, so that its server sees progress.
-    /// </summary>
+    /// <summary>How often a running transfer flushes a slow writer's data, so that the server sees progress.</summary>
     private static readonly TimeSpan SendInterval = TimeSpan.FromSeconds(1);
 
     private readonly Pipe _pipe = new(
@@ -68,8 +66,8 @@ public sealed class UploadStream : Stream
 
     private bool IsSendDue => _upload is not null && BootClock.Instance.Now - _sentAt >= SendInterval;
 
-    /// <summary>Stores the file. A second call returns the same result.</summary>
-    /// <param name="cancel">Ends the upload. The file is then either complete or not stored at all.</param>
+    /// <summary>Commits the file. A second call returns the same result.</summary>
+    /// <param name="cancel">Cancels the upload. The file is then either complete or not stored at all.</param>
     /// <returns>The id, size and checksum of the file, which is durable and visible to all readers.</returns>
     /// <exception cref="EosException">The file was rejected, or no server could store it.</exception>
     public async Task<Stored> CommitAsync(CancellationToken cancel = default)
@@ -107,7 +105,7 @@ public sealed class UploadStream : Stream
                     await SendAsync(cancellationToken);
             }
 
-            // If the stream were discarded during its open, that open could arrive late and supersede the next upload.
+            // Wait for the open: if the stream were discarded now, a late open could supersede the next upload.
             if (_upload is not null && !_opened.Task.IsCompleted)
                 await await Task.WhenAny(_upload, _opened.Task).WaitAsync(cancellationToken);
         }
@@ -166,7 +164,7 @@ public sealed class UploadStream : Stream
         base.Dispose(disposing);
     }
 
-    /// <summary>Buffers the bytes up to the end of the current piece, and returns their number.</summary>
+    /// <summary>Buffers data up to the end of the current chunk, and returns the number of bytes buffered.</summary>
     private int Append(ReadOnlySpan<byte> bytes)
     {
         var count = (int)Math.Min(bytes.Length, PieceSize - (_written % PieceSize));
@@ -183,7 +181,7 @@ public sealed class UploadStream : Stream
         _upload ??= UploadAsync(_options.Size);
         _sentAt = BootClock.Instance.Now;
         if ((await _pipe.Writer.FlushAsync(cancel)).IsCompleted)
-            await _upload; // throws why it has ended
+            await _upload; // Throws the upload's error.
     }
 
     private async Task<Stored> UploadAsync(ulong? size)
@@ -199,9 +197,7 @@ public sealed class UploadStream : Stream
         }
     }
 
-    /// <summary>
-    /// The upload is canceled before its source ends, so that it does not take that for the end of the file.
-    /// </summary>
+    /// <summary>Fails the stream. Cancels the upload first, so that it does not see a normal end of file.</summary>
     private void Fail(Exception reason)
     {
         _failure ??= ExceptionDispatchInfo.Capture(reason);

@@ -6,17 +6,17 @@ using Eos.Transfers;
 namespace Eos.Client;
 
 /// <summary>
-/// Sends entries to one filesystem of another node. One batch is under way, and takes all that have come meanwhile.
-/// Over a long link several are, so that no upload waits for two round trips.
+/// Sends entries to a remote filesystem in batches. Entries queue up while one batch is in flight. High-latency links
+/// allow several batches in flight, so that no upload waits for two round trips.
 /// </summary>
-/// <param name="send">Sends a batch to the place of its first entry. Fails by <see cref="PeerFault"/>.</param>
+/// <param name="send">Sends a batch to its first entry's location. Throws <see cref="PeerFault"/>.</param>
 internal sealed class BatchSender(
     Func<ChainGrant, ImmutableArray<ReplicaBatch.Entry>, Task<ImmutableArray<ReplicaBatch.Outcome>>> send
 )
 {
     private const int MaxBatchesOverLongLink = 16;
 
-    /// <summary>So long a "keep", or the bytes of a service, wait for others to travel with. No user waits.</summary>
+    /// <summary>The batching delay for keep messages and background data, which no user waits for.</summary>
     private static readonly TimeSpan Company = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
@@ -82,7 +82,7 @@ internal sealed class BatchSender(
             }
             catch (PeerFault fault)
             {
-                // who has waited behind a silent server would wait as long again
+                // After a timeout, fail the queued entries too: they would only time out again.
                 lock (_lock)
                     while (fault.Why == Errno.TimedOut && _waiting.TryDequeue(out var next))
                         batch.Add(next);
@@ -92,7 +92,7 @@ internal sealed class BatchSender(
         }
     }
 
-    /// <summary>None: the sending has ended.</summary>
+    /// <summary>Dequeues the next batch. An empty batch ends the caller's send loop.</summary>
     private List<Waiting> Take(bool isFirst)
     {
         lock (_lock)

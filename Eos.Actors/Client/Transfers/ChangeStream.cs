@@ -3,13 +3,13 @@ using Eos.Transfers;
 
 namespace Eos.Client;
 
-/// <summary>Changes of one file on their way to its server, as one request. Not thread-safe.</summary>
+/// <summary>Streams the changes to one file to its data server in a single request. Not thread-safe.</summary>
 internal sealed class ChangeStream
 {
-    /// <summary>Well within the time that servers wait for a client.</summary>
+    /// <summary>The keep-alive interval, well below the servers' idle timeout.</summary>
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Held while a change, or what keeps the connection, is written.</summary>
+    /// <summary>Held while a change or a keep-alive is written.</summary>
     private readonly SemaphoreSlim _writing = new(1);
     private readonly Pipe _changes = new();
     private readonly CancellationTokenSource _abort = new();
@@ -22,7 +22,7 @@ internal sealed class ChangeStream
         _ = KeepAliveAsync();
     }
 
-    /// <summary>Nothing more is taken; <see cref="CommitAsync"/> throws why.</summary>
+    /// <summary>Whether the request has failed. If so, <see cref="CommitAsync"/> throws the error.</summary>
     public bool HasFailed => _sent.IsFaulted;
 
     public async Task WriteAsync(Func<Stream, ValueTask> write, CancellationToken cancel)
@@ -39,8 +39,8 @@ internal sealed class ChangeStream
         }
     }
 
-    /// <summary>Returns when all changes count; of a new file, with the capability by which it is held.</summary>
-    /// <exception cref="TransferFault">The server has refused them, or is gone.</exception>
+    /// <summary>Commits all changes. For a new file, returns the capability that keeps it open.</summary>
+    /// <exception cref="TransferFault">The server rejected the changes or is unreachable.</exception>
     public async Task<string?> CommitAsync(CancellationToken cancel)
     {
         await WriteAsync(
@@ -54,14 +54,14 @@ internal sealed class ChangeStream
         return await _sent.WaitAsync(cancel);
     }
 
-    /// <summary>Breaks the request off, so that the server drops the changes unless they are committed.</summary>
+    /// <summary>Aborts the request, so that the server discards uncommitted changes.</summary>
     public async Task AbortAsync()
     {
         await _abort.CancelAsync();
         await Task.WhenAny(_sent);
     }
 
-    /// <summary>A server gives up a client that is silent: between changes it gets some of no bytes.</summary>
+    /// <summary>Sends empty writes periodically, because servers disconnect idle clients.</summary>
     private async Task KeepAliveAsync()
     {
         while (await Task.WhenAny(_sent, Task.Delay(KeepAliveInterval)) != _sent)

@@ -6,9 +6,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Fetches one file, or a part of it. Where one replica breaks off, the next one continues.</summary>
-/// <param name="range">Null: the whole file, whose checksum is verified.</param>
-/// <param name="ask">Asks where to read, avoiding these filesystems.</param>
+/// <summary>Downloads a file or a byte range. If a replica fails, the download resumes from the next one.</summary>
+/// <param name="range">The range to read, or null to read the whole file and verify its checksum.</param>
+/// <param name="ask">Requests a redirect that avoids the given filesystems.</param>
 internal sealed class Download(
     EosClient client,
     string path,
@@ -26,15 +26,14 @@ internal sealed class Download(
     private ChecksumStream? _sum;
     private Checksum _expected = Checksum.None;
 
-    /// <summary>The only version to read; another one is ESTALE. Null: the one that the first byte is of.</summary>
+    /// <summary>The required file version, by default the first one read. Others fail with ESTALE.</summary>
     public Redirect? Version { get; set; }
 
-    /// <summary>The number of bytes that were read.</summary>
     public long Received { get; private set; }
 
     /// <summary>
-    /// Writes all bytes to the target. If they have the wrong checksum, because a replica that broke off had sent wrong
-    /// bytes, they are fetched again, provided that the target can seek.
+    /// Writes the download to the target. On a checksum mismatch, which a failed replica may have caused, starts over
+    /// if the target is seekable.
     /// </summary>
     public async Task<long> RunAsync(Stream target, IProgress<long>? progress, CancellationToken cancel)
     {
@@ -54,7 +53,7 @@ internal sealed class Download(
                 throw error.ForCaller();
             _lastFault = error;
             if (!_used.Overlaps(_bad))
-                _bad.UnionWith(_used); // else those that broke off are to blame
+                _bad.UnionWith(_used); // Otherwise the replicas that failed are the likely cause.
             target.Position = begin;
             target.SetLength(begin);
             Restart();
@@ -62,7 +61,7 @@ internal sealed class Download(
         }
     }
 
-    /// <summary>Reads the next bytes. Returns 0 at the end.</summary>
+    /// <summary>Reads the next bytes. Returns 0 at the end of the download.</summary>
     public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
         while (true)
@@ -91,7 +90,7 @@ internal sealed class Download(
         }
     }
 
-    /// <summary>Call it once, after the last byte. Null: the checksum is right, or not known.</summary>
+    /// <summary>Returns null if the checksum matches or is unknown. Call once, after the last byte.</summary>
     public TransferFault? FindChecksumError() =>
         _sum!.Type != _expected.Type || _expected.Hex.Length == 0 || _sum.FinishValue() == _expected
             ? null
@@ -107,7 +106,7 @@ internal sealed class Download(
         _sum?.Dispose();
     }
 
-    /// <summary>Null: all bytes came before the last connection broke.</summary>
+    /// <summary>Requests the remaining data. Returns null if all of it arrived before the connection failed.</summary>
     private async Task<ResponseBody?> ConnectAsync(CancellationToken cancel)
     {
         var redirect = await OpenAsync(cancel);
@@ -140,7 +139,7 @@ internal sealed class Download(
         return new ResponseBody(redirect, response, body, client.Link.Transfer.Patience);
     }
 
-    /// <summary>If only suspected filesystems are left, they get another chance.</summary>
+    /// <summary>Requests a redirect. Retries recently failed filesystems if no others are left.</summary>
     private async Task<Redirect> OpenAsync(CancellationToken cancel)
     {
         while (true)

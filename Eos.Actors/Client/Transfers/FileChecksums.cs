@@ -2,11 +2,11 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>Checksums of another type than the one that is stored with a file.</summary>
+/// <summary>Computes checksums of a type other than the one stored with a file.</summary>
 internal static class FileChecksums
 {
-    /// <summary>Reads the whole file, which needs the right to read it.</summary>
-    /// <param name="type">One that <see cref="ChecksumStream"/> can compute.</param>
+    /// <summary>Computes the checksum by reading the whole file, which requires read permission.</summary>
+    /// <param name="type">A type that <see cref="ChecksumStream"/> supports.</param>
     public static async Task<Checksum> ComputeChecksumAsync(
         this EosClient client,
         string path,

@@ -4,30 +4,28 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>Bytes that are stored, and the attributes that their key gets with them.</summary>
+/// <summary>The result of an object upload, and the attributes to set on its key.</summary>
 internal sealed record StoredObject(Stored Bytes, ImmutableSortedDictionary<string, string> Attributes);
 
 /// <summary>
-/// Stages bytes under a hidden name, then gives them their key and attributes in one step. So writers of one key do not
-/// disturb each other, and the last to end wins.
+/// Uploads an object under a hidden name, then sets its key and attributes atomically. Concurrent writers of a key
+/// therefore do not conflict, and the last to finish wins.
 /// </summary>
 internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioning Versioning)
 {
-    /// <summary>Throws if the current version, or its absence, forbids the upload. Null: nothing does.</summary>
+    /// <summary>An optional precondition on the current version (null if none). Throws to reject.</summary>
     public Action<FileRecord?>? Condition { get; init; }
 
-    /// <summary>
-    /// The directory of the key without symbolic links, if it is known to exist. Null: it is looked up.
-    /// </summary>
+    /// <summary>The resolved path of the key's directory if it is known to exist, or null to look it up.</summary>
     public string? Folder { get; init; }
 
-    /// <summary>Whether <see cref="StoreFirstAsync"/> may succeed.</summary>
+    /// <summary>Whether the single-commit path of <see cref="StoreFirstAsync"/> can apply.</summary>
     public bool MayBeFirst =>
         At.Upload.Length == 0 && Versioning == BucketVersioning.Off && Condition is null && ObjectNames.IsPlain(Name);
 
     private string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
 
-    /// <summary>Stores a small object with one commit if its directory agrees, or else as usual.</summary>
+    /// <summary>Stores a small new object in a single commit, or falls back to <see cref="StoreAsync"/>.</summary>
     public async Task<StoredObject> StoreFirstAsync(
         byte[] bytes,
         ImmutableSortedDictionary<string, string> attributes,
@@ -53,7 +51,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
             new(await Client.PutAsync(path, new MemoryStream(bytes), how, cancel: cancel), attributes);
     }
 
-    /// <param name="upload">Stores the bytes under a path, with those options.</param>
+    /// <param name="upload">Uploads the data to the given path with the given options.</param>
     public async Task<StoredObject> StoreAsync(
         PutOptions options,
         Func<string, PutOptions, Task<StoredObject>> upload,
@@ -87,7 +85,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         }
         catch
         {
-            // The first failure is the answer, and the tracker removes what is left.
+            // Report the original error. If this cleanup fails, the tracker removes the leftovers.
             await (
                 (Task)Client.ChangeKeyAsync(At, change with { Action = KeyAction.Discard }, CancellationToken.None)
             ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -95,7 +93,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         }
     }
 
-    /// <returns>What the key must still have when it is changed. Null: anything.</returns>
+    /// <summary>Checks the precondition. Returns the version the key must still have, or null for any.</summary>
     private async Task<OpenId?> CheckAsync(CancellationToken cancel)
     {
         if (Condition is null)
@@ -107,7 +105,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         return file?.Open ?? default(OpenId);
     }
 
-    /// <summary>Another request may remove the directory as empty before the upload has begun.</summary>
+    /// <summary>Uploads into the key's directory. Retries if another request has just removed it as empty.</summary>
     private Task<T> InFolderAsync<T>(string name, Func<string, Task<T>> upload, CancellationToken cancel)
     {
         var folder = Folder;

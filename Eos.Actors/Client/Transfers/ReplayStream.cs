@@ -4,10 +4,10 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>
-/// A source that may be read again from where it began: by setting it back, or, if it can't be, as long as no more than
-/// so many bytes were taken. A source that has failed is never read again: its end would pass for that of the file.
+/// Makes a source stream rewindable: by seeking or, if it cannot seek, by buffering up to <c>limit</c> bytes. A source
+/// that has failed is never read again, because its end would be mistaken for the end of the file.
 /// </summary>
-/// <param name="cancel">The caller's. A producer that is cancelled by it may end its stream without an error.</param>
+/// <param name="cancel">The caller's token. A producer that it cancels may end the source without an error.</param>
 internal sealed class ReplayStream(Stream inner, long limit, CancellationToken cancel) : Stream
 {
     private readonly long _begin = inner.CanSeek ? inner.Position : 0;
@@ -22,7 +22,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     public bool CanRewind => inner.CanSeek || _taken is not null;
 
     /// <summary>
-    /// Holds the source to the announced size, or else to its own length. Returns that size, if known.
+    /// Requires the source to have the announced size, or else its current length. Returns the size if known.
     /// </summary>
     public async ValueTask<ulong?> ExpectAsync(ulong? announced)
     {
@@ -30,12 +30,12 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         _size = announced ?? length;
         if (length is { } known && known != _size)
             throw WrongSize($"{known}");
-        if (_size == 0) // the server commits an empty file without waiting for the source
+        if (_size == 0) // The server commits an empty file without waiting for the source.
             await ReadSourceAsync(new byte[1], cancel);
         return _size;
     }
 
-    /// <summary>The longest time that a read has waited for the source, since the last rewind.</summary>
+    /// <summary>The longest wait for a read from the source since the last rewind.</summary>
     public TimeSpan LongestWait { get; private set; }
 
     public void ThrowIfFailed() => _failure?.Throw();
@@ -104,7 +104,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         {
             var read = await inner.ReadAsync(buffer, attempt);
             _read += (ulong)read;
-            // The server commits at the last announced byte, so that one leaves only when the source has ended.
+            // The server commits at the last announced byte, so hold that byte back until the source has ended.
             if (_read > _size || (read > 0 && _read == _size && await inner.ReadAsync(new byte[1], cancel) > 0))
                 throw WrongSize("more");
             cancel.ThrowIfCancellationRequested();

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>Asks the server of each replica or stripe of a file for its state.</summary>
+/// <summary>Queries the server of each replica or stripe of a file for its state.</summary>
 internal sealed class ReplicaCheck(EosClient client)
 {
     public async Task<ImmutableArray<ReplicaState>> RunAsync(FileInformation file, CancellationToken cancel)
@@ -38,7 +38,7 @@ internal sealed class ReplicaCheck(EosClient client)
         return states.ToImmutable();
     }
 
-    /// <summary>One capability names all stripes that are online; each of their servers says what it has.</summary>
+    /// <summary>Queries the server of each online stripe, using one capability that lists them all.</summary>
     private async Task<ImmutableArray<ReplicaState>> CheckStripesAsync(FileInformation file, CancellationToken cancel)
     {
         var locations = file.File.Content.Locations;

@@ -3,8 +3,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>The bytes that a data port sends. What goes wrong at its end is a <see cref="TransferFault"/>.</summary>
-/// <param name="timeout">How long one read waits. The time between reads does not count.</param>
+/// <summary>Reads the body of a data port's response. Server failures throw <see cref="TransferFault"/>.</summary>
+/// <param name="timeout">The timeout of each read. The time between reads does not count.</param>
 internal sealed class ResponseBody(Redirect from, HttpResponseMessage response, Stream body, TimeSpan timeout)
     : IDisposable
 {

@@ -3,12 +3,12 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>The tries of one read or commit: a program waits while nodes fail over, and then gets an error.</summary>
+/// <summary>Retries one read or commit, so that an application waits for a failover before it gets an error.</summary>
 internal sealed class Retries(EosClient client)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Failures that look final, but may be those of one server, or of a file that is being renamed.</summary>
+    /// <summary>The max retries of seemingly permanent errors that one server or a rename may cause.</summary>
     private const int MaxDoubtful = 12;
 
     private readonly long _began = TimeProvider.System.GetTimestamp();
@@ -16,12 +16,12 @@ internal sealed class Retries(EosClient client)
     private int _tries;
     private int _doubtful;
 
-    /// <summary>The filesystems that the next try should not use.</summary>
+    /// <summary>The filesystems that the next attempt should avoid.</summary>
     public ImmutableArray<FsId> Avoided => [.. client.Suspects.Now.Union(_failed)];
 
-    /// <summary>Makes attempts until one succeeds, or its failure is final.</summary>
-    /// <param name="recover">Runs before each further attempt.</param>
-    /// <param name="isExcused">Whether the last failure needs neither a check nor a pause. Null: none does.</param>
+    /// <summary>Runs attempts until one succeeds or fails permanently.</summary>
+    /// <param name="recover">Runs before each retry.</param>
+    /// <param name="isExcused">Returns true to retry at once, without checking the last error.</param>
     public async Task<T> RunAsync<T>(Func<Task<T>> attempt, Func<Task> recover, Func<bool>? isExcused = null)
     {
         while (true)
@@ -39,7 +39,7 @@ internal sealed class Retries(EosClient client)
         }
     }
 
-    /// <summary>Waits until the next try, or throws the failure.</summary>
+    /// <summary>Waits before the next attempt, or throws if the error is permanent or the timeout has passed.</summary>
     public async Task AfterAsync(Exception failure)
     {
         var error = failure as EosException ?? ((TransferFault)failure).ForCaller();
@@ -49,7 +49,7 @@ internal sealed class Retries(EosClient client)
         if (TimeProvider.System.GetElapsedTime(_began) > Timeout)
             throw new EosException(Errno.InputOutput, error.Message);
 
-        // two mounts that take a file from each other must not keep in step
+        // Add jitter, so that two mounts that compete for a file do not retry in lockstep.
         var spread = 0.5 + ((uint)HashCode.Combine(this, _tries) % 100 / 100.0);
         await Pause.ForAsync(TimeSpan.FromMilliseconds(((1 << Math.Min(_tries++, 8)) - 1) * 4 * spread), default);
     }

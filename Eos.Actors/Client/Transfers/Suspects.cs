@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>Filesystems that failed lately. Thread-safe.</summary>
+/// <summary>Tracks recently failed filesystems, which transfers avoid. Thread-safe.</summary>
 internal sealed class Suspects(TimeSpan avoid, IClock clock)
 {
     private readonly ConcurrentDictionary<FsId, Instant> _until = new();
@@ -20,6 +20,6 @@ internal sealed class Suspects(TimeSpan avoid, IClock clock)
 
     public void Add(FsId fs) => _until[fs] = clock.Now + avoid;
 
-    /// <summary>Without them there is no place: they get another chance.</summary>
+    /// <summary>Clears the list. Used when no other filesystem is available.</summary>
     public void Forget() => _until.Clear();
 }

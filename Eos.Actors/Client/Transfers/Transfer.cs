@@ -9,18 +9,15 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>
-/// Moves bytes between a stream and the data port of one filesystem server, by HTTP. Memory does not grow with the
-/// file. What goes wrong at the server's end is a <see cref="TransferFault"/>; failures of the caller's stream come
-/// through as they are.
+/// Transfers data between a stream and a data port over HTTP, in constant memory. Server failures throw
+/// <see cref="TransferFault"/>; exceptions from the caller's stream propagate unchanged.
 /// </summary>
-/// <param name="link">Opens the connections; null: they are direct.</param>
+/// <param name="link">Opens the connections, or is null to connect directly.</param>
 internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : IDisposable
 {
     public const int BufferSize = 1 << 20;
 
-    /// <summary>
-    /// Header of a read: how often the bytes were changed in place. It is missing if they never were.
-    /// </summary>
+    /// <summary>The response header with the file's number of in-place updates. Omitted if there were none.</summary>
     public const string GenerationHeader = "X-Eos-Generation";
 
     private readonly HttpClient _http = DirectHttp.Client(
@@ -40,7 +37,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         using var content = new PumpContent(source, size, progress, settings.Patience, limit);
         using var request = PinnedTls.Request(HttpMethod.Put, redirect.Url, redirect.ServerKeys);
         request.Content = content;
-        // A refusal comes before the bytes leave, unless they cost less than that round trip and can be read again.
+        // Wait for 100 Continue, unless the data is cheaper to send than that round trip and can be reread.
         request.Headers.ExpectContinue = !(
             size <= Capability.SmallBytes && source is ReplayStream { IsSeekable: true }
         );
@@ -48,8 +45,8 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response));
     }
 
-    /// <summary>Makes changes to a file; see <see cref="Transfers.UpdateFrames"/>.</summary>
-    /// <returns>Of a new file: the capability by which it is held from now on.</returns>
+    /// <summary>Sends in-place changes to a file; see <see cref="Transfers.UpdateFrames"/>.</summary>
+    /// <returns>For a new file, the capability that keeps it open from now on.</returns>
     public async Task<string?> PatchAsync(GatewayProtocol.Redirect redirect, Stream changes, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -62,7 +59,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         return response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
     }
 
-    /// <summary>The response's header. <see cref="ResponseBody"/> reads the rest.</summary>
+    /// <summary>Starts a download and returns the headers. <see cref="ResponseBody"/> reads the body.</summary>
     public async Task<HttpResponseMessage> OpenAsync(
         GatewayProtocol.Redirect redirect,
         ByteRange? range,
@@ -75,8 +72,8 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         return await AskAsync(redirect, request, cancel);
     }
 
-    /// <summary>Size and checksum of the replica of that very server; its bytes are not read.</summary>
-    /// <param name="place">Its number among the places of the capability.</param>
+    /// <summary>Returns the size and checksum of one server's replica, without reading its data.</summary>
+    /// <param name="place">The replica's index in the capability's locations.</param>
     public async Task<(ulong Size, Checksum Checksum, string? Item)> LookAsync(
         GatewayProtocol.Redirect redirect,
         int place,
@@ -96,8 +93,8 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     public void Dispose() => _http.Dispose();
 
     /// <summary>
-    /// A request without a body: the header of the answer comes in time, or the server counts as dead. A replica that
-    /// the server lacks is EIO, not ENOENT: the file exists.
+    /// Sends a request without a body, and fails if the response headers do not arrive in time. A missing replica is
+    /// reported as EIO rather than ENOENT, because the file exists.
     /// </summary>
     private async Task<HttpResponseMessage> AskAsync(
         GatewayProtocol.Redirect redirect,
@@ -117,8 +114,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         }
     }
 
-    /// <param name="limit">Cancelled when the server was silent for too long, and with
-    /// <paramref name="cancel"/>.</param>
+    /// <param name="limit">Canceled when the server times out or <paramref name="cancel"/> is canceled.</param>
     private async Task<HttpResponseMessage> SendAsync(
         GatewayProtocol.Redirect redirect,
         HttpRequestMessage request,
@@ -184,8 +180,8 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         };
 
     /// <summary>
-    /// Whether a response has the version that the redirect names. After a change in place, a server answers an earlier
-    /// capability with the new bytes.
+    /// Checks whether a response has the file version that the redirect specifies. After an in-place update, a server
+    /// returns the new data even for an older capability.
     /// </summary>
     public static bool HasVersion(HttpResponseMessage response, GatewayProtocol.Redirect redirect)
     {
@@ -200,14 +196,15 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
             : (Number(response, GenerationHeader) ?? 0) <= opened.Generation;
     }
 
-    /// <summary>The checksum that the data port says; <see cref="Checksum.None"/> when it says none.</summary>
+    /// <summary>Returns the checksum in the <c>Digest</c> header, or <see cref="Checksum.None"/>.</summary>
     public static Checksum DigestOf(HttpResponseMessage response) =>
         response.Headers.TryGetValues("Digest", out var values) && DigestHeader.Read(values.First()) is [var sum, ..]
             ? sum
             : Checksum.None;
 
     /// <param name="request">
-    /// Cancelled when the server takes nothing for too long: .NET ignores the token of a write to a request's body.
+    /// Canceled if the server accepts no data within the timeout, because .NET ignores the token of a write to a
+    /// request body.
     /// </param>
     private sealed class PumpContent(
         Stream source,
@@ -219,7 +216,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     {
         public long Sent { get; private set; }
 
-        /// <summary>What went wrong at the caller's end.</summary>
+        /// <summary>The exception thrown by the caller's stream, if any.</summary>
         public Exception? SourceFailure { get; private set; }
 
         protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
@@ -238,7 +235,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
             {
                 request.CancelAfter(timeout);
                 await stream.WriteAsync(buffer[..read], cancel);
-                // The connection would keep the few bytes of a slow source, and the server would see a silent client.
+                // Flush the small writes of a slow source. If they stayed buffered, the client would appear idle.
                 if (read < buffer.Length && (ulong)(Sent + read) != size)
                     await stream.FlushAsync(cancel);
                 request.CancelAfter(Timeout.InfiniteTimeSpan);

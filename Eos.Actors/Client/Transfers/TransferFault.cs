@@ -2,14 +2,14 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>A transfer to or from one filesystem failed: which one, why, and whether another may do better.</summary>
+/// <summary>The failure of a transfer to or from one filesystem.</summary>
 internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception(text)
 {
     public FsId Fs { get; } = fs;
 
     public Errno Why { get; } = why;
 
-    /// <summary>It is about that server, not about the file or the caller.</summary>
+    /// <summary>Whether the error is specific to the server, so that another server may succeed.</summary>
     public bool IsOfServer =>
         Why
             is Errno.Communication

@@ -4,8 +4,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// Stores one file, at another place if one fails: as often as the settings say, and as long as the source can be read
-/// again.
+/// Uploads one file. After a failure, retries on other filesystems up to the configured limit, as long as the source
+/// can be rewound.
 /// </summary>
 internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspects, TransferSettings settings)
 {
@@ -46,7 +46,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             {
                 _tried.Add(redirect.File);
                 wanted.OnOpened?.Invoke();
-                var length = wanted.Opening == Opening.Join ? null : wanted.Size; // a join sends the names of its parts
+                var length = wanted.Opening == Opening.Join ? null : wanted.Size; // A join sends only a list of parts.
                 return await (
                     wanted.StoreHere?.Invoke(redirect, source)
                     ?? transfer.PutAsync(redirect, source, length, progress, cancel)
@@ -56,8 +56,8 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             {
                 source.ThrowIfFailed();
                 if (fault.IsOfServer && await EarlierAsync(path, cancel) is { } stored)
-                    return stored; // only the answer was lost
-                // Servers give up a client that sends nothing.
+                    return stored; // Only the response was lost.
+                // Servers time out a client that sends no data.
                 var hasStalled = fault.IsOfServer && source.LongestWait > settings.Patience;
                 if (hasStalled && (left == 0 || !source.CanRewind))
                     throw new EosException(
@@ -77,7 +77,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
         }
     }
 
-    /// <summary>What an earlier try has stored after all.</summary>
+    /// <summary>Returns the stored file if an earlier attempt succeeded despite its error; otherwise null.</summary>
     private async Task<Stored?> EarlierAsync(string path, CancellationToken cancel)
     {
         try
@@ -94,7 +94,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
     }
 }
 
-/// <summary>No pause before the second try, then growing ones.</summary>
+/// <summary>Exponential backoff between attempts. The first retry is immediate.</summary>
 internal sealed class Pause(TransferSettings settings)
 {
     private TimeSpan _next = TimeSpan.Zero;

@@ -3,16 +3,16 @@ using System.Globalization;
 
 namespace Eos.Fst;
 
-/// <summary>Full blocks that nobody has written. They are zeros, and have neither bytes nor checksums.</summary>
+/// <summary>The full blocks of a replica that were never written. They read as zeros and have no checksums.</summary>
 internal sealed class BlockHoles
 {
-    /// <summary>So many runs fit into an HTTP header.</summary>
+    /// <summary>The max number of runs that fit into an HTTP header.</summary>
     private const int MaxRunsInText = 1000;
 
-    /// <summary>For each run: the holes in it and before it.</summary>
+    /// <summary>The cumulative number of holes up to the end of each run.</summary>
     private readonly long[] _counts;
 
-    /// <param name="runs">The first block of a run, then how many, in order.</param>
+    /// <param name="runs">Pairs of first block and block count, in ascending order.</param>
     public BlockHoles(ImmutableArray<ulong> runs)
     {
         Runs = runs;
@@ -25,7 +25,7 @@ internal sealed class BlockHoles
 
     public ImmutableArray<ulong> Runs { get; }
 
-    /// <summary>Reads <see cref="ToText"/>. Other text has no holes.</summary>
+    /// <summary>Parses the output of <see cref="ToText"/>. Invalid text yields no holes.</summary>
     public static BlockHoles Parse(string text)
     {
         var runs = ImmutableArray.CreateBuilder<ulong>();
@@ -38,17 +38,17 @@ internal sealed class BlockHoles
         return new BlockHoles(runs.ToImmutable());
     }
 
-    /// <summary>The longest runs, in order, as numbers with spaces between them.</summary>
+    /// <summary>Formats the longest runs, in ascending order, as space-separated numbers.</summary>
     public string ToText() => string.Join(' ', Longest().Runs);
 
-    /// <summary>The bytes of a replica of that length which a copy does not store.</summary>
+    /// <summary>Returns the number of bytes that a copy of a replica of this length saves by its holes.</summary>
     public ulong BytesSavedIn(ulong length) =>
         Math.Min(
             length,
             (ulong)Longest().CountBefore((long)(length / BlockTable.UsualBlockSize)) * BlockTable.UsualBlockSize
         );
 
-    /// <summary>How many holes follow each other from this block on; 0: it is none.</summary>
+    /// <summary>Returns the number of consecutive holes starting at the block, or 0 if it is not a hole.</summary>
     public long CountFrom(long block) => RunAt(block) is var run and >= 0 ? Math.Max(0, EndOf(run) - block) : 0;
 
     public long CountBefore(long block) => RunAt(block) is var run and >= 0 ? _counts[run] - CountFrom(block) : 0;
@@ -64,7 +64,7 @@ internal sealed class BlockHoles
 
     private long EndOf(int run) => (long)(Runs[2 * run] + Runs[(2 * run) + 1]);
 
-    /// <summary>The last run that does not begin behind the block; -1: there is none.</summary>
+    /// <summary>Returns the index of the last run that starts at or before the block, or -1.</summary>
     private int RunAt(long block)
     {
         var (low, high) = (0, _counts.Length);

@@ -5,13 +5,12 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Gives the blocks of replicas that an earlier version stored their checksums, one replica after the other, no faster
-/// than the filesystem's scan rate. Child `blocks` of the filesystem's actor, which counts what is left; stops at the
-/// end. What it has not done when the node stops, the next run does.
+/// Adds block checksums to replicas stored by older releases, one at a time, at no more than the filesystem's scan
+/// rate. Runs as the child <c>blocks</c> of the filesystem actor, which counts the remaining replicas, and stops when
+/// done. Unfinished work resumes after a node restart.
 /// </summary>
 internal sealed class BlockSumActor : ReceiveActor
 {
-    /// <summary>Below the filesystem's actor.</summary>
     public const string Name = "blocks";
 
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
@@ -49,7 +48,7 @@ internal sealed class BlockSumActor : ReceiveActor
 
     private async Task<Ended> RunAsync(IActorRef self)
     {
-        await Task.Yield(); // disks are not looked at in the actor's turn
+        await Task.Yield(); // Keep disk I/O off the actor's thread.
         ulong all = 0;
         foreach (var folder in _disk.Survey())
         {
@@ -67,7 +66,7 @@ internal sealed class BlockSumActor : ReceiveActor
         return new Ended(all);
     }
 
-    /// <summary>Null: its blocks have their checksums now, or it is gone.</summary>
+    /// <summary>Adds block checksums to a replica. Returns the error, or null if done or deleted.</summary>
     private async Task<Wrong?> SumAsync(ReplicaRecord record)
     {
         try

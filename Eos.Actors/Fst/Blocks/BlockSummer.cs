@@ -3,23 +3,21 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>
-/// Sums bytes that come in order: each block, and the whole. Not thread-safe.
-/// </summary>
-/// <param name="type">Of the whole's checksum.</param>
-/// <param name="pages">Gets the row of each full block.</param>
+/// <summary>Computes the block checksums and the file checksum of sequential data. Not thread-safe.</summary>
+/// <param name="type">The type of the file checksum.</param>
+/// <param name="pages">Receives the page checksums of each full block.</param>
 internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : IDisposable
 {
     private readonly uint[] _row = new uint[PageSums.PagesOfBlock];
     private readonly BlockTableBuilder _table = new(type);
 
-    /// <summary>Of the block that is not full, or of everything where checksums can't be joined.</summary>
+    /// <summary>The checksum of the current block, or of all data if the type cannot be combined from blocks.</summary>
     private ChecksumStream? _sum;
     private uint _crc = Castagnoli.Start;
     private int _inBlock;
     private uint _crcOfCrcs = Castagnoli.Start;
 
-    /// <summary>A checksum of the bytes so far, which does not depend on the pieces that they came in.</summary>
+    /// <summary>A checksum of the data so far that does not depend on how the data was split into writes.</summary>
     public uint SoFar => BitOperations.Crc32C(_crcOfCrcs, _crc);
 
     public void Append(ReadOnlySpan<byte> bytes)
@@ -36,7 +34,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         }
     }
 
-    /// <summary>Blocks that nobody has written follow; the last one was full.</summary>
+    /// <summary>Appends unwritten blocks. The preceding block must be full.</summary>
     public void AppendHoles(long count)
     {
         if (!_table.Joins)
@@ -44,7 +42,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         _table.AddHoles(count);
     }
 
-    /// <summary>All bytes have come: their checksum, and those of the blocks.</summary>
+    /// <summary>Ends the data, and returns the file checksum and the block checksums.</summary>
     public (Checksum Whole, BlockTable Blocks) Finish()
     {
         if (_inBlock > 0)

@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Reads bytes that lie on a disk for their checksums.</summary>
+/// <summary>Computes the checksums of data on a disk.</summary>
 internal static class BlockSums
 {
-    /// <summary>Of all that is there, whatever the record says of it; only its holes are not read.</summary>
+    /// <summary>Checksums all data on disk, whatever size its record states. Holes are not read.</summary>
     public static async Task<(Checksum Whole, BlockTable Blocks)> ReadAsync(
         IStoredBytes stored,
         FilesystemMeter meter,

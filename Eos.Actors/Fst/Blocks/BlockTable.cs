@@ -6,18 +6,17 @@ using Eos.Wire;
 namespace Eos.Fst;
 
 /// <summary>
-/// The checksums of the blocks that bytes on a disk consist of, in order. The last block may be shorter than the
-/// others. Holes, which are full blocks that nobody has written, are left out.
+/// The block checksums of a replica or stripe, in order. The last block may be short. Holes (full blocks that were
+/// never written) have no entries.
 /// </summary>
-/// <param name="BlockSize">Bytes of a block.</param>
-/// <param name="Crcs">The crc32c of each, which every read is checked against.</param>
-/// <param name="Sums">The file's own type of checksum of each, from which that of the whole is joined. Empty: that is
-///     crc32c too, or a type that can't be joined.</param>
+/// <param name="BlockSize">The size of a block, in bytes.</param>
+/// <param name="Crcs">The CRC32C of each block, which every read verifies.</param>
+/// <param name="Sums">The per-block parts of the file checksum. Empty for CRC32C and non-combinable types.</param>
 public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, ImmutableArray<ulong> Sums)
 {
     /// <summary>
-    /// What a read is checked by, so also the least that it takes from the disk. As large as what transfers move at a
-    /// time, so that whole files are read without another copy in memory.
+    /// The default block size in bytes, which is the unit of verified reads. It equals the transfer buffer size, so
+    /// that whole files are read without an extra copy in memory.
     /// </summary>
     public const int UsualBlockSize = 256 << 10;
 
@@ -41,23 +40,23 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
 
     internal BlockHoles Holes { get; init; } = BlockHoles.None;
 
-    /// <summary>Checksums that were left on the disk, while <see cref="Crcs"/> is empty; null: all are here.</summary>
+    /// <summary>The checksums left on disk while <see cref="Crcs"/> is empty; otherwise null.</summary>
     internal UnreadSums? Unread { get; init; }
 
-    /// <summary>Whether a block's bytes are those that were stored.</summary>
+    /// <summary>Checks whether a block's data matches its checksum, or is all zeros for a hole.</summary>
     public bool Matches(long number, ReadOnlySpan<byte> bytes) =>
         Holes.CountFrom(number) > 0
             ? !bytes.ContainsAnyExcept((byte)0)
             : IndexOf(number) < Crcs.Length && Castagnoli.Compute(bytes) == Crcs[(int)IndexOf(number)];
 
-    /// <summary>Where the checksums are of a block that is no hole.</summary>
+    /// <summary>Returns the index of a block's checksums. The block must not be a hole.</summary>
     internal long IndexOf(long block) => block - Holes.CountBefore(block);
 
-    /// <summary>All of <see cref="Crcs"/>, then all of <see cref="Sums"/>, lowest byte first.</summary>
+    /// <summary>Encodes <see cref="Crcs"/> followed by <see cref="Sums"/>, in little-endian order.</summary>
     internal byte[] Pack() =>
         [.. Pack(Crcs.Length, CrcBytes, i => Crcs[i]), .. Pack(Sums.Length, SumBytes, i => Sums[i])];
 
-    /// <summary>The table with the checksums that were unread.</summary>
+    /// <summary>Returns a copy of the table with its checksums loaded from the encoded bytes.</summary>
     internal BlockTable Unpack(ReadOnlyMemory<byte> packed) =>
         this with
         {
@@ -75,7 +74,7 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
 
     public override int GetHashCode() => HashCode.Combine(BlockSize, Crcs.Length);
 
-    /// <summary>Bytes that one of <see cref="Sums"/> takes on the disk.</summary>
+    /// <summary>The on-disk size of one element of <see cref="Sums"/>, in bytes.</summary>
     internal int SumBytes =>
         Sums.IsEmpty ? 0
         : Sums.Any(sum => sum > uint.MaxValue) ? sizeof(ulong)
@@ -102,8 +101,8 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
     }
 }
 
-/// <param name="Count">Blocks that have checksums.</param>
-/// <param name="SumBytes">What each of <see cref="BlockTable.Sums"/> takes.</param>
+/// <param name="Count">The number of blocks that have checksums.</param>
+/// <param name="SumBytes">The size of one element of <see cref="BlockTable.Sums"/>, in bytes.</param>
 internal sealed record UnreadSums(int Count, int SumBytes)
 {
     public long Bytes => (long)Count * (sizeof(uint) + SumBytes);

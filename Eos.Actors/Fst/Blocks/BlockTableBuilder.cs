@@ -3,8 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Lists blocks in order, and joins their checksums to that of the whole. Not thread-safe.</summary>
-/// <param name="type">Of the whole's checksum.</param>
+/// <summary>Builds a block table, and combines the block checksums into the file checksum. Not thread-safe.</summary>
 internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = BlockTable.UsualBlockSize)
 {
     private readonly ImmutableArray<uint>.Builder _crcs = ImmutableArray.CreateBuilder<uint>(1);
@@ -13,18 +12,18 @@ internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = Block
     private List<ulong>? _holes;
     private ulong _joined = ChecksumJoiner.Empty(type);
 
-    /// <summary>Blocks so far, with the holes.</summary>
+    /// <summary>The number of blocks added, including holes.</summary>
     public long Count { get; private set; }
 
     public bool Joins => ChecksumJoiner.Joins(type);
 
-    /// <summary>A block needs a checksum of the whole's type beside its crc32c.</summary>
+    /// <summary>Whether each block needs a checksum of the file's type in addition to its CRC32C.</summary>
     public bool NeedsSums => Joins && type != ChecksumType.Crc32C;
 
-    /// <summary>Of the whole, if its type <see cref="Joins"/>.</summary>
+    /// <summary>The file checksum. Valid only if <see cref="Joins"/> is true.</summary>
     public Checksum Joined => ChecksumStream.FromNumber(type, _joined);
 
-    /// <param name="sum">Counts only if the table <see cref="NeedsSums"/>.</param>
+    /// <param name="sum">Ignored unless <see cref="NeedsSums"/> is true.</param>
     public void Add(uint crc, ulong sum, int length)
     {
         _crcs.Add(crc);

@@ -2,15 +2,15 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>How far a file may grow by zeros that nobody sends, where a server has to sum or send them.</summary>
+/// <summary>Limits the holes of a file in cases where a server must checksum or send their zeros.</summary>
 internal static class HoleLimit
 {
     public const long Max = 4L << 30;
 
-    /// <summary>Whether a checksum of this type needs every zero.</summary>
+    /// <summary>Checks whether this checksum type must process every zero of a hole.</summary>
     public static bool Applies(ChecksumType type) => type != ChecksumType.None && !ChecksumJoiner.Joins(type);
 
-    /// <summary>EFBIG if the holes are beyond the limit.</summary>
+    /// <summary>Throws EFBIG if the size of the holes, in bytes, exceeds the limit.</summary>
     public static void Check(long holes)
     {
         if (holes > Max)

@@ -4,11 +4,11 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The file <c>&lt;fid&gt;.pages</c>, by which a small read checks a few pages instead of a block. Not thread-safe.
+/// The file <c>&lt;fid&gt;.pages</c>, which lets small reads verify pages instead of a block. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Each full block has a row: its running crc32c at the end of each page. A row counts only if it ends with the
-/// block's checksum in the record. Otherwise the whole block is read, so the file needs no sync and may be missing.
+/// Each full block has a row with its running CRC32C at the end of each page. A row is valid only if it ends with the
+/// block checksum in the record. Otherwise the whole block is read, so the file needs no sync and may be missing.
 /// </remarks>
 internal sealed class PageSums(IVolume volume, string path) : IDisposable
 {
@@ -16,10 +16,10 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
     public const int PagesOfBlock = BlockTable.UsualBlockSize / PageSize;
     private const int RowBytes = PagesOfBlock * sizeof(uint);
 
-    /// <summary>Earlier blocks have no rows, so that small files take no further inode.</summary>
+    /// <summary>The first block that has a row, so that small files need no extra inode.</summary>
     private const int FirstBlock = 4;
 
-    /// <summary>The ranges of a vector read are mostly in order.</summary>
+    /// <summary>The number of rows per disk read. The ranges of a vector read are mostly in order.</summary>
     private const int RowsReadTogether = 32;
 
     private IVolumeFile? _handle;
@@ -27,7 +27,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
     private long _group = -1;
     private bool _isUnusable;
 
-    /// <summary>Sums a full block, and writes its row.</summary>
+    /// <summary>Computes and writes the page checksums of a full block.</summary>
     public void Add(long block, ReadOnlySpan<byte> bytes)
     {
         Span<uint> row = stackalloc uint[PagesOfBlock];
@@ -52,7 +52,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
         }
     }
 
-    /// <summary>False: there is no row of the block.</summary>
+    /// <summary>Reads the page checksums of a block. Returns false if they are not available.</summary>
     public bool TryRead(long block, Span<uint> row)
     {
         if (block < FirstBlock || _isUnusable)
@@ -70,7 +70,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
         }
     }
 
-    /// <summary>Whether whole pages, from that one of their block on, are those that were stored.</summary>
+    /// <summary>Verifies whole pages, starting at page <c>first</c> of their block, against the block's row.</summary>
     public static bool Match(ReadOnlySpan<uint> row, int first, ReadOnlySpan<byte> pages) =>
         Castagnoli.Update(first == 0 ? Castagnoli.Start : row[first - 1], pages)
         == row[first + (pages.Length / PageSize) - 1];

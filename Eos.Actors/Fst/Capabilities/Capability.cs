@@ -13,8 +13,8 @@ public enum CapabilityOperation
     Delete = 3,
 
     /// <summary>
-    /// What a server does when it makes one of its replicas again from others, as a write without a client. It is
-    /// signed only for a server that sends a rebuilt stripe.
+    /// Rebuilds a server's replica from the others, as a write without a client. Signed only for a server that sends a
+    /// rebuilt stripe.
     /// </summary>
     Restore = 4,
 }
@@ -39,73 +39,71 @@ public sealed record Capability(
     CapabilityGrant Grant
 )
 {
-    /// <summary>Files up to this size take the short ways.</summary>
+    /// <summary>The max size of a file that takes the small-file path, in bytes.</summary>
     internal const int SmallBytes = Gateway.GatewayProtocol.SmallBytes;
 
-    /// <summary>How fast the bytes may go, and how they are written.</summary>
     public CapabilityPace Pace { get; init; } = CapabilityPace.None;
 
     /// <summary>
-    /// A write: the modification time that the file gets; null: the moment of the upload. A read: that of the
-    /// file, if it is empty.
+    /// For a write, the modification time to set, or null for the upload time. For a read of an empty file, its
+    /// modification time.
     /// </summary>
     public Instant? Modified { get; init; }
 
-    /// <summary>A write: the open whose bytes it changes; null: it stores a whole file.</summary>
+    /// <summary>For an update, the open that wrote the data being changed. Null if a whole file is written.</summary>
     public OpenId? Updates { get; init; }
 
-    /// <summary>A write: the bytes are those that the file has, for another layout.</summary>
+    /// <summary>Whether the write stores the file's existing data in another layout.</summary>
     public bool IsConversion { get; init; }
 
-    /// <summary>Of a conversion: the open whose bytes it takes the place of.</summary>
+    /// <summary>For a conversion, the open that wrote the data being replaced.</summary>
     internal OpenId? Converts { get; init; }
 
-    /// <summary>A write: its bearer may not read the file.</summary>
+    /// <summary>Whether the bearer may write the file but not read it.</summary>
     internal bool IsWriteOnly { get; init; }
 
-    /// <summary>A write: what comes are capabilities to read files, a line each. Each place has their bytes.</summary>
+    /// <summary>Whether the body lists files to copy locally at each location, one read capability per line.</summary>
     internal bool IsJoin { get; init; }
 
-    /// <summary>A write: the head gets the same list, fetches the files, and stores them like any upload.</summary>
+    /// <summary>Whether the body lists read capabilities of files for the head to fetch and store.</summary>
     internal bool IsPull { get; init; }
 
-    /// <summary>A restore: the stripe that its bearer sends; null: the capability is for something else.</summary>
+    /// <summary>For a restore, the rebuilt stripe that the bearer sends; otherwise null.</summary>
     internal RebuiltStripe? Rebuilt { get; init; }
 
-    /// <summary>No user waits for the bytes: a service moves them, and yields to users.</summary>
+    /// <summary>Whether this is a background transfer, which yields to user transfers.</summary>
     internal bool IsBackground { get; init; }
 
-    /// <summary>The largest size that the quota of the file's owner leaves; null: any.</summary>
+    /// <summary>The max file size that the owner's quota allows, in bytes, or null if unlimited.</summary>
     internal ulong? Allowed { get; init; }
 
-    /// <summary>A write of a client, whom the gateway judges again at each commit; null: of a server.</summary>
+    /// <summary>The options of a client's write, which is reauthorized at each commit. Null for servers.</summary>
     internal HandleTerms? Handle { get; init; }
 
-    /// <summary>Who has opened the file; null: a server, for its own work.</summary>
+    /// <summary>The client that opened the file, or null for a server's own work.</summary>
     internal TransferClient? Client { get; init; }
 
     /// <inheritdoc cref="FstProtocol.CommitFile.Receipt"/>
     internal string Receipt { get; init; } = "";
 
-    /// <summary>An upload of so few bytes that the head sends them to all other places at once, at the end.</summary>
+    /// <summary>Whether the head sends this small upload to all other locations at once, at the end.</summary>
     internal bool IsSmall { get; init; }
 
-    /// <summary>A write anywhere, into a draft; else the bytes go straight to their places.</summary>
+    /// <summary>Whether writes go to a draft, at any offset, instead of directly to the file's locations.</summary>
     internal bool HasDraft => Handle is { IsDirect: false };
 
-    /// <summary>A write of a file that is there already, and stays what it was unless this is accepted.</summary>
+    /// <summary>Whether the write changes an existing file, which stays intact unless the write is accepted.</summary>
     public bool ChangesFile => Updates is not null || IsConversion;
 
-    /// <summary>A write of a file to filesystems that may have had it before, and were told to delete it.</summary>
+    /// <summary>Whether the target filesystems may have held the file before and been asked to delete it.</summary>
     public bool MayReturn => Operation == CapabilityOperation.Restore || IsConversion;
 
-    /// <summary>How often the file was updated by then; see <see cref="ReplicaRecord.Generation"/>.</summary>
+    /// <summary>The file's number of updates; see <see cref="ReplicaRecord.Generation"/>.</summary>
     public uint Generation { get; init; }
 
-    /// <summary>The filesystems alone.</summary>
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
 
-    /// <summary>Of an update: the capability to read what it changes.</summary>
+    /// <summary>Returns the capability to read the version that this update changes.</summary>
     internal Capability ToReadBasis() =>
         this with
         {
@@ -147,27 +145,27 @@ public sealed record Capability(
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
 }
 
-/// <summary>Which stripe a filesystem is sent, and how it becomes a location of the file.</summary>
-/// <param name="Replaces">The dead filesystem whose place it takes; null: it is added.</param>
+/// <summary>Identifies a rebuilt stripe, and how its target filesystem becomes a location of the file.</summary>
+/// <param name="Replaces">The failed filesystem to replace, or null to add a location.</param>
 internal sealed record RebuiltStripe(int Index, FsId? Replaces, PlaceCondition Condition);
 
-/// <summary>What the gateway has decided about an open file.</summary>
-/// <param name="Holder">Who has it open, and what was asked for. Only gateways read it.</param>
-/// <param name="IsAllOrNothing">What is not committed goes when the client is gone.</param>
-/// <param name="IsNew">The name was free.</param>
+/// <summary>The options that the gateway has set for an open file.</summary>
+/// <param name="Holder">The client and the parameters of its request. Only gateways read this value.</param>
+/// <param name="IsAllOrNothing">Whether uncommitted changes are discarded when the client disconnects.</param>
+/// <param name="IsNew">Whether the open created the file.</param>
 internal sealed record HandleTerms(string Holder, bool IsAllOrNothing, bool IsNew)
 {
-    /// <summary>The directory has stored the open, and the bytes go to their places as they come.</summary>
+    /// <summary>Whether the directory has stored the open and data is streamed directly to the locations.</summary>
     public bool IsDirect { get; init; }
 }
 
-/// <summary>A filesystem that has, or is to have, the bytes, and the data port by which it is reached.</summary>
+/// <summary>A filesystem that holds or will hold a file's data, and the address of its data port.</summary>
 public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
 {
-    /// <summary>The same for clients of `root://`; 0: there is none.</summary>
+    /// <summary>The port for <c>root://</c> clients, or 0 if there is none.</summary>
     public int RootPort { get; init; }
 
-    /// <summary>The data port moves contents by TLS only.</summary>
+    /// <summary>Whether the data port transfers file contents only over TLS.</summary>
     internal bool IsEncrypted { get; init; }
 }
 
@@ -176,11 +174,11 @@ public sealed record ChainGrant(Capability Capability, string Text, int Position
 {
     public ReplicaPlace Place => Capability.Places[Position];
 
-    /// <summary>Of a read: the id under which its reader has stripes kept open; null: it has none.</summary>
+    /// <summary>For a read, the id of the pin that keeps stripes open for the reader, or null.</summary>
     internal Guid? Pin { get; init; }
 
     /// <summary>
-    /// The same for the place behind this one; null at the end of the chain. Stripes come straight from the head.
+    /// The grant for the next location in the chain. Null at the end, and for stripes, which the head sends directly.
     /// </summary>
     public ChainGrant? Next =>
         Position + 1 < Capability.Places.Length && !Capability.Content.Layout.IsCoded
@@ -190,31 +188,30 @@ public sealed record ChainGrant(Capability Capability, string Text, int Position
             }
             : null;
 
-    /// <summary>Of a write: the stripe that the place gets; null: it gets all of the file.</summary>
+    /// <summary>For a write, the stripe that this location stores, or null if it stores the whole file.</summary>
     public StripeMark? Stripe =>
         Capability.Content.Layout.IsCoded ? new StripeMark(Position, StripeGeometry.Format) : null;
 
-    /// <summary>Of a write: the bytes that come here are a stripe. The head gets the file's.</summary>
+    /// <summary>Whether this location receives a stripe. The head receives the whole file.</summary>
     public bool TakesStripe => Position > 0 && Stripe is not null;
 
-    /// <summary>Of a write: bytes to reserve at the place before the first arrives.</summary>
+    /// <summary>The number of bytes to reserve at this location before a write starts.</summary>
     public ulong Booking =>
         Capability.Content is { Layout.IsCoded: true } coded
             ? (ulong)StripeGeometry.Of(coded.Layout, coded.Booking).StripeLength
             : Capability.Content.Booking;
 
-    /// <summary>The same for all other places, in order.</summary>
+    /// <summary>The grants for all other locations, in order.</summary>
     public IEnumerable<ChainGrant> Others =>
         Enumerable.Range(0, Capability.Places.Length).Where(i => i != Position).Select(i => this with { Position = i });
 }
 
-/// <summary>The bytes themselves.</summary>
-/// <param name="Checksum">A read: what the bytes must have. A write: the type to compute, and what the client says
-///     that it comes to, or empty.</param>
-/// <param name="Size">A read: what the file has. A write: what the client announced, null if it did not.</param>
-/// <param name="MinSize">A smaller upload is refused with EINVAL.</param>
-/// <param name="MaxSize">A larger upload is refused with EFBIG.</param>
-/// <param name="Booking">Bytes to reserve before the first arrives.</param>
+/// <summary>The layout, checksum and size limits of a capability's data.</summary>
+/// <param name="Checksum">A read's expected checksum, or a write's type and any announced value.</param>
+/// <param name="Size">For a read, the file size. For a write, the announced size, if any.</param>
+/// <param name="MinSize">Smaller uploads fail with EINVAL.</param>
+/// <param name="MaxSize">Larger uploads fail with EFBIG.</param>
+/// <param name="Booking">The number of bytes to reserve before the upload starts.</param>
 public sealed record CapabilityContent(
     LayoutId Layout,
     Checksum Checksum,
@@ -224,17 +221,17 @@ public sealed record CapabilityContent(
     ulong Booking
 );
 
-/// <summary>How the bytes go.</summary>
-/// <param name="Bandwidth">Bytes a second at most; 0: as fast as they go.</param>
-/// <param name="SyncsEach">Each block is on stable storage before the next one is taken.</param>
+/// <summary>The rate limit and sync mode of a transfer.</summary>
+/// <param name="Bandwidth">The max rate in bytes per second, or 0 for unlimited.</param>
+/// <param name="SyncsEach">Whether each block is synced to disk before the next one is accepted.</param>
 public sealed record CapabilityPace(ulong Bandwidth, bool SyncsEach)
 {
     public static readonly CapabilityPace None = new(0, false);
 }
 
-/// <summary>For whom and until when.</summary>
+/// <summary>The user, group and expiry time of a capability.</summary>
 public sealed record CapabilityGrant(uint Uid, uint Gid, Instant Expires)
 {
-    /// <summary>How long a capability is good unless the issuer says otherwise: EOS's one hour.</summary>
+    /// <summary>The default lifetime of a capability: one hour, as in CERN's EOS.</summary>
     public static readonly TimeSpan UsualLife = TimeSpan.FromHours(1);
 }

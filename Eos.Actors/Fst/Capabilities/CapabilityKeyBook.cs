@@ -7,16 +7,16 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// The capability keys of the instance: they stand in the configuration of the group, so that every node signs and
-/// opens with the same ones.
+/// Stores the instance's capability keys in the metadata store's configuration, so that all nodes sign and verify with
+/// the same keys.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CapabilityKeyBook(KvClient client)
 {
     internal const string Key = "capability.keys";
 
-    /// <summary>The keys; made if there are none. Null when the group does not answer in time.</summary>
-    /// <exception cref="EosException">EBADMSG: what stands there is no keys of ours.</exception>
+    /// <summary>Loads or creates the keys. Returns null if the metadata store times out.</summary>
+    /// <exception cref="EosException">EBADMSG: the stored value is malformed.</exception>
     public async Task<CapabilityKeys?> LoadAsync(TimeSpan within)
     {
         while (
@@ -31,7 +31,7 @@ public sealed class CapabilityKeyBook(KvClient client)
                 Key,
                 CapabilityKeyText.Write(CapabilityKeyText.Next(null))
             );
-            // another node may be faster: read again
+            // Another node may have stored keys first, so read them again.
             await client.DoAsync(new SetConfiguration(read.Version, fresh, null), within).ConfigureAwait(false);
         }
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 namespace Eos.Fst;
 
 /// <summary>
-/// The capability keys as they stand in the configuration: at most two lines, <c>id secret</c> in hexadecimal, the
+/// Formats and parses the stored capability keys: at most two lines of <c>id secret</c> in hexadecimal, with the
 /// current key first.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -20,7 +20,7 @@ public static class CapabilityKeyText
                 .Select(key => $"{key.Id:x} {Convert.ToHexStringLower(key.Secret.AsSpan())}\n")
         );
 
-    /// <summary>Null when the text is damaged: making new keys in silence would hide it.</summary>
+    /// <summary>Returns null if the text is malformed. Silently creating new keys would hide the damage.</summary>
     public static CapabilityKeys? Read(string text) =>
         text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse).ToArray() switch
         {
@@ -29,7 +29,7 @@ public static class CapabilityKeyText
             _ => null,
         };
 
-    /// <summary>A fresh key becomes the current one; the current one stays valid as its predecessor.</summary>
+    /// <summary>Rotates the keys: creates a new current key, and keeps the old one as the previous key.</summary>
     public static CapabilityKeys Next(CapabilityKeys? keys) =>
         new(Fresh(keys is null ? 1 : keys.Current.Id + 1), keys?.Current);
 

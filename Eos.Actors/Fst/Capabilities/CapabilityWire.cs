@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Fst;
 
-/// <summary>The bytes of a capability, which are signed and travel in URLs. Field numbers are never reused.</summary>
+/// <summary>The wire format of capabilities, signed and sent in URLs. Field numbers are never reused.</summary>
 internal static class CapabilityWire
 {
     private static readonly Shape<CapabilityContent> Content = new(
@@ -111,7 +111,7 @@ internal static class CapabilityWire
         )
     );
 
-    /// <remarks>Field 6 was the filesystems without the addresses of their ports.</remarks>
+    /// <remarks>Field 6 is reserved; it held the filesystems without their addresses.</remarks>
     public static readonly Shape<Capability> Codec = new(
         "capability",
         (c, w) =>

@@ -17,14 +17,14 @@ public sealed record CapabilityKey(uint Id, ImmutableArray<byte> Secret);
 /// </summary>
 public sealed record CapabilityKeys(CapabilityKey Current, CapabilityKey? Previous)
 {
-    /// <summary>The key of that number; null if it is neither.</summary>
+    /// <summary>Returns the current or previous key with the given id, or null if neither has it.</summary>
     public CapabilityKey? Find(uint id) =>
         Current.Id == id ? Current
         : Previous?.Id == id ? Previous
         : null;
 }
 
-/// <summary>Either what a genuine one says, or why it is ignored.</summary>
+/// <summary>The result of verifying a capability: either the capability or an error.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CapabilityCheck(Capability? Capability, Refusal? Refusal);
 
@@ -43,7 +43,7 @@ public static class SignedCapability
     private const int MaxText = 16 * 1024;
     private static readonly CapabilityCheck Forged = Refuse(Errno.NotPermitted, "the capability is not genuine");
 
-    /// <summary>URL-safe text that only a holder of the key can make.</summary>
+    /// <summary>Encodes and signs a capability as URL-safe text.</summary>
     public static string Sign(Capability capability, CapabilityKey key)
     {
         var signed =
@@ -53,7 +53,7 @@ public static class SignedCapability
         return signed + "." + Mac(signed, key);
     }
 
-    /// <summary>Null: the capability is for this operation.</summary>
+    /// <summary>Returns an EACCES error if the capability is for another operation; otherwise null.</summary>
     public static Refusal? Compare(Capability capability, CapabilityOperation operation) =>
         capability.Operation == operation
             ? null
@@ -63,7 +63,7 @@ public static class SignedCapability
             );
 
     /// <summary>
-    /// Whether the text is a genuine capability that has not expired; what it allows is for the caller to compare.
+    /// Verifies a capability's signature and expiry. The caller must check the operation that it allows.
     /// </summary>
     public static CapabilityCheck Open(string? text, CapabilityKeys keys, Instant now)
     {
@@ -104,8 +104,8 @@ public static class SignedCapability
     }
 
     /// <summary>
-    /// What a text says, genuine or not: for orders from within the cluster, whose bearer only hands it on to those who
-    /// check it. Null if it says nothing.
+    /// Decodes a capability without verifying it, or returns null if it is malformed. For commands from within the
+    /// cluster, whose receiver only forwards the capability to servers that verify it.
     /// </summary>
     public static Capability? Peek(string text)
     {

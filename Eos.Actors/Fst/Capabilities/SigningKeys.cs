@@ -1,6 +1,6 @@
 namespace Eos.Fst;
 
-/// <summary>The keys that sign capabilities, tickets and tokens, as a node has last read them. Thread-safe.</summary>
+/// <summary>A node's cached keys for signing capabilities, tickets and tokens. Thread-safe.</summary>
 internal sealed class SigningKeys(CapabilityKeys first)
 {
     private volatile CapabilityKeys _keys = first;
@@ -8,10 +8,10 @@ internal sealed class SigningKeys(CapabilityKeys first)
 
     public CapabilityKeys Keys => _keys;
 
-    /// <summary>Ends when another key signs than now.</summary>
+    /// <summary>A task that completes when the current signing key changes.</summary>
     public Task Replaced => _replaced.Task;
 
-    /// <summary>One caller at a time.</summary>
+    /// <summary>Replaces the keys. Must not be called concurrently.</summary>
     public void Set(CapabilityKeys keys)
     {
         var isOther = keys.Current.Id != _keys.Current.Id;

@@ -6,24 +6,24 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The mark <c>.eosclean</c>: the last run has left nothing for a sweep, and so many replicas. It is removed before the
-/// next run writes, so a crash leaves none. Safe for concurrent use.
+/// Manages the <c>.eosclean</c> marker, which holds the replica count and shows that the last run left nothing to
+/// sweep. The marker is removed before the next run writes, so a crash leaves none. Thread-safe.
 /// </summary>
 internal sealed class CleanStop(FolderDisk disk)
 {
     private const string Prefix = "replicas=";
 
-    /// <summary>Opens that may have files which are neither kept nor discarded; true: begun in this run.</summary>
+    /// <summary>Opens that may still have temporary files. The value is true for opens begun in this run.</summary>
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unsettled = new();
 
-    /// <summary>Those of earlier runs are among them.</summary>
+    /// <summary>Whether the unsettled opens include all those left by earlier runs.</summary>
     private volatile bool _knowsAll;
     private volatile bool _isTaken;
     private volatile bool _isOver;
 
     private string MarkPath => Path.Combine(disk.Root, ".eosclean");
 
-    /// <summary>Comes before the first file of an open. ENODEV once the filesystem has stopped.</summary>
+    /// <summary>Registers an open before it creates files. Throws ENODEV after shutdown.</summary>
     public void NoteBegun(FileId file, OpenId open)
     {
         _unsettled[(file, open)] = true;
@@ -33,7 +33,7 @@ internal sealed class CleanStop(FolderDisk disk)
 
     public void NoteSettled(FileId file, OpenId open) => _unsettled.TryRemove((file, open), out _);
 
-    /// <summary>The same folders; what is unsettled in them is noted. Lazy.</summary>
+    /// <summary>Passes a survey through lazily, and records the unsettled opens that it finds.</summary>
     public IEnumerable<FoundFolder> Noting(IEnumerable<FoundFolder> survey)
     {
         _knowsAll = false;
@@ -48,7 +48,7 @@ internal sealed class CleanStop(FolderDisk disk)
         _knowsAll = true;
     }
 
-    /// <summary>What earlier runs have left of these files. Until a survey has ended, folders are listed.</summary>
+    /// <summary>Returns these files' leftovers from earlier runs. Lists folders until a survey has ended.</summary>
     public IEnumerable<(FileId File, OpenId Open)> LeftoversOf(IReadOnlyCollection<FileId> files) =>
         (
             _knowsAll
@@ -56,10 +56,10 @@ internal sealed class CleanStop(FolderDisk disk)
                 : files.DistinctBy(FolderPaths.FolderNumberOf).SelectMany(disk.Listing.ListPartsBeside)
         ).Where(left => files.Contains(left.File) && !_unsettled.GetValueOrDefault(left));
 
-    /// <summary>The disk may be another one, or an older state of itself.</summary>
+    /// <summary>Resets the cached state, because the disk may have been replaced or rolled back.</summary>
     public void Forget() => _knowsAll = _isTaken = false;
 
-    /// <summary>Removes the mark durably, and returns its count. Null: there is none, or it can't be read.</summary>
+    /// <summary>Removes the marker durably. Returns its replica count, or null if it is missing or malformed.</summary>
     public ulong? Take()
     {
         if (_isTaken || _isOver)
@@ -67,7 +67,7 @@ internal sealed class CleanStop(FolderDisk disk)
         var mark = disk.Volume.ReadFile(MarkPath);
         if (mark is not null)
             disk.Volume.Remove(MarkPath);
-        disk.Volume.SyncFolder(disk.Root); // an earlier try may have ended between the two
+        disk.Volume.SyncFolder(disk.Root); // An earlier attempt may have failed between removal and sync.
         _isTaken = true;
 
         var replicas = Parse(Encoding.ASCII.GetString(mark ?? []));
@@ -75,7 +75,7 @@ internal sealed class CleanStop(FolderDisk disk)
         return replicas;
     }
 
-    /// <summary>No open begins any more. The mark is written unless one has left something.</summary>
+    /// <summary>Rejects further opens, and writes the marker unless an open has left files behind.</summary>
     public void Leave(ulong replicas)
     {
         _isOver = true;

@@ -10,142 +10,135 @@ namespace Eos.Fst;
 /// </summary>
 public interface IDisk
 {
-    /// <summary>The mount.</summary>
+    /// <summary>The path of the mount.</summary>
     string Root { get; }
 
-    /// <summary>
-    /// Bytes of the mount that uploads leave free: others share its device, the node's own log among them.
-    /// </summary>
+    /// <summary>The bytes that uploads leave free for other users of the device, such as the node's own log.</summary>
     ulong Headroom { get; set; }
 
     internal IVolume Volume => LocalVolume.Instance;
 
-    /// <summary>Checks that the mount is the filesystem that it should be; labels an empty one.</summary>
-    /// <param name="labelled">It is known to have been labelled once: a mount without a label is then a disk that
-    ///     is not mounted.</param>
+    /// <summary>Verifies that the mount holds the expected filesystem, or labels an empty mount.</summary>
+    /// <param name="labelled">Whether it was labeled before, so that no label means it is not mounted.</param>
     void Attach(FsId id, string uuid, bool labelled);
 
-    /// <summary>ENODEV if the mount has lost the label that it was attached with.</summary>
+    /// <summary>Throws ENODEV if the mount no longer has the label that it was attached with.</summary>
     internal void CheckLabel() { }
 
-    /// <summary>Does what the disk has to do by itself. It is called about each second.</summary>
+    /// <summary>Runs the disk's background maintenance. Called about once a second.</summary>
     internal void Tend() { }
 
-    /// <summary>The kept replicas that lie here now. Null: <see cref="Tend"/> has not counted them yet.</summary>
+    /// <summary>Returns the number of committed replicas, or null until <see cref="Tend"/> has counted them.</summary>
     internal ulong? CountReplicas() => null;
 
     /// <summary>
-    /// The count of replicas if the last run has left nothing for a sweep, else null. It is given once. A writable disk
-    /// is asked before anything is written to it.
+    /// Returns the replica count if the last run left nothing to sweep; otherwise, and on later calls, null. Must be
+    /// called before the first write to a writable disk.
     /// </summary>
     internal ulong? TakeCleanStop() => null;
 
-    /// <summary>The filesystem ends in order, and has so many replicas. It does not block.</summary>
+    /// <summary>Records a clean shutdown with the given replica count. Does not block.</summary>
     internal void NoteCleanStop(ulong replicas) { }
 
-    /// <summary>Bytes and inodes as the operating system counts them.</summary>
+    /// <summary>Returns the byte and inode usage that the operating system reports.</summary>
     DiskSpace Space();
 
-    /// <summary>
-    /// Opens a temporary file for the bytes of one open. A second one for the same open is refused with EBUSY, one
-    /// whose bytes are kept already with ESTALE.
-    /// </summary>
-    /// <param name="reserve">Bytes to reserve at once; ENOSPC if they are not there beside the headroom. What comes
-    /// beyond them is reserved while it comes.</param>
-    /// <param name="sum">Type of the file's checksum.</param>
+    /// <summary>Starts an upload. Throws EBUSY if the open already has one, or ESTALE if it is committed.</summary>
+    /// <param name="reserve">
+    /// The bytes to reserve up front; ENOSPC if they would cut into the headroom. Further space is reserved as data
+    /// arrives.
+    /// </param>
+    /// <param name="sum">The type of the file checksum.</param>
     IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum);
 
-    /// <summary>The same for bytes that take the place of the file's, which are missing or broken.</summary>
+    /// <summary>Starts an upload that replaces a missing or corrupt replica.</summary>
     IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum);
 
     /// <summary>
-    /// Takes the bytes that an upload had noted when its server stopped, so that the open can begin again. They are
-    /// gone when the result is disposed. Null: there are none, or the upload still runs.
+    /// Takes over the data of an upload that a server stop interrupted, so that the open can restart. Disposing the
+    /// result deletes the data. Returns null if there is none or the upload is still running.
     /// </summary>
     IInterruptedUpload? TakeInterrupted(FileId file, OpenId open);
 
-    /// <summary>Removes interrupted uploads that have noted no progress since then.</summary>
+    /// <summary>Removes interrupted uploads that have recorded no progress since the given time.</summary>
     void DropInterrupted(Instant since);
 
     /// <summary>
-    /// Begins to change the bytes that an open wrote. They stay as they are until the update is kept. Their blocks must
-    /// have checksums.
+    /// Starts an in-place update of the data that the open <c>basis</c> wrote. That data must have block checksums, and
+    /// stays unchanged until the update is finalized.
     /// </summary>
-    /// <param name="next">What becomes the record, but for size, checksums and times.</param>
+    /// <param name="next">The new record, except for its size, checksums and times.</param>
     IUpdate BeginUpdate(ReplicaRecord next, OpenId basis);
 
-    /// <summary>Room for bytes at any offset that nobody else sees, and that go when it is disposed.</summary>
+    /// <summary>Creates a private random-access scratch file that is deleted when disposed.</summary>
     IUpdate BeginScratch(FileId file, OpenId open);
 
-    /// <summary>Whether bytes of an open are complete, and neither kept nor discarded.</summary>
+    /// <summary>Checks whether an open's data is complete but neither finalized nor discarded.</summary>
     bool IsUnsettled(FileId file, OpenId open);
 
-    /// <summary>Makes the complete bytes of an open the file's bytes. Repeating it is harmless.</summary>
+    /// <summary>Finalizes an open: makes its complete data the file's replica. Idempotent.</summary>
     void Keep(FileId file, OpenId open);
 
-    /// <summary>Removes whatever an open that was not kept has left.</summary>
+    /// <summary>Removes the temporary files of an open that was not finalized.</summary>
     void Discard(FileId file, OpenId open);
 
     /// <summary>
-    /// Removes these files' bytes and records, and what opens of them left; durable when it returns. The number of kept
-    /// replicas that went.
+    /// Durably deletes the files' data, records and temporary files. Returns the number of committed replicas deleted.
     /// </summary>
     int Delete(IReadOnlyCollection<FileId> files);
 
     /// <summary>
-    /// Opens the bytes that an open wrote, kept already or only complete; ENOENT if this mount has them not.
+    /// Opens the complete data of an open, finalized or not. Throws ENOENT if it is not on this mount.
     /// </summary>
     IStoredBytes Open(FileId file, OpenId open);
 
-    /// <summary>Opens the file's bytes if they were updated more often; null: they were not.</summary>
+    /// <summary>Opens the file's replica if it is newer than the given generation; otherwise returns null.</summary>
     IStoredBytes? OpenNewer(FileId file, uint generation);
 
-    /// <summary>Opens the file's bytes without a record, also if they were put aside; null: there are none.</summary>
+    /// <summary>Opens the file's raw data without a record, even if orphaned. Returns null if missing.</summary>
     internal (IBareBytes Bytes, Instant Written)? OpenBare(FileId file) => null;
 
-    /// <summary>The head of the record of the file's kept bytes; null: one of both is missing.</summary>
+    /// <summary>Returns the replica's record header, or null if the data or the record is missing.</summary>
     internal ReplicaRecord? FindRecord(FileId file) => null;
 
-    /// <summary>The same of all files with higher numbers, in order. Lazy.</summary>
+    /// <summary>Lazily lists the record headers of all files with higher ids, in order.</summary>
     internal IEnumerable<ReplicaRecord> ListRecords(FileId after) => [];
 
     /// <inheritdoc cref="FstProtocol.ItemHeader"/>
-    /// <returns>Null: the file has no kept item here.</returns>
+    /// <returns>Null if the file has no committed item on this disk.</returns>
     internal string? DescribeItem(FileId file) => null;
 
     /// <inheritdoc cref="ItemRun.Find"/>
     internal List<ItemRun> FindItems(IEnumerable<FileId> files) => [];
 
-    /// <summary>Gives kept bytes another record, durably; ENOENT if the file is not kept as that open.</summary>
+    /// <summary>Durably replaces a replica's record. Throws ENOENT if the open did not write the replica.</summary>
     void Rewrite(ReplicaRecord record);
 
-    /// <summary>
-    /// All that lies on the mount, one folder at a time. Lazy: other calls may change things meanwhile.
-    /// </summary>
+    /// <summary>Lazily lists the mount's contents, one folder at a time. Concurrent calls may change them.</summary>
     IEnumerable<FoundFolder> Survey();
 
-    /// <summary>Puts aside, below <c>.eosorphans</c>, a file that nobody can be asked about.</summary>
+    /// <summary>Moves a file whose owner cannot be determined to <c>.eosorphans</c>.</summary>
     void SetAside(string path);
 }
 
-/// <summary>Bytes on their way in. Disposing it before <see cref="Complete"/> removes them.</summary>
+/// <summary>An upload in progress. Disposing it before <see cref="Complete"/> deletes its data.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IUpload : IDisposable
 {
-    /// <summary>Writes at the offset. Of an upload that is where the bytes before have ended.</summary>
+    /// <summary>Writes at the offset. Except in an update, writes must be sequential.</summary>
     void Write(ReadOnlySpan<byte> bytes, long offset);
 
-    /// <summary>What was written is on stable storage when it returns.</summary>
+    /// <summary>Flushes the written data to stable storage.</summary>
     void Sync();
 
-    /// <summary>There are no more bytes: the checksum of all.</summary>
+    /// <summary>Ends the data and returns its checksum.</summary>
     Checksum Sum();
 
-    /// <summary>Bytes, record and names are on stable storage when it returns.</summary>
-    /// <param name="record">Without its blocks, whose checksums are added here.</param>
+    /// <summary>Writes the record, and syncs the data, the record and their names to stable storage.</summary>
+    /// <param name="record">The record without block checksums, which this method adds.</param>
     void Complete(ReplicaRecord record);
 
-    /// <summary>The same without holding a thread, so that small uploads can share a sync.</summary>
+    /// <summary>Completes the upload without blocking a thread, so that small uploads can share a sync.</summary>
     internal Task CompleteAsync(ReplicaRecord record)
     {
         Complete(record);
@@ -153,90 +146,89 @@ public interface IUpload : IDisposable
     }
 }
 
-/// <summary>An upload whose bytes can outlast its server, for a client that does not send them again.</summary>
+/// <summary>An upload that can survive a server restart, for clients that do not resend their data.</summary>
 public interface IResumableUpload : IUpload
 {
     UploadProgress Progress { get; }
 
     /// <summary>
-    /// The next bytes are those of a replica on this disk. Where its file system can, both share them: the writes that
-    /// follow then only sum them.
+    /// Shares the extents of a replica on this disk as the next data, if the file system supports it. The writes that
+    /// follow then only compute checksums.
     /// </summary>
     internal void Share(IStoredBytes next) { }
 
-    /// <summary>The next block, at the offset, is a hole. Space that was reserved is given back.</summary>
+    /// <summary>Appends a hole of one block at the offset, and releases reserved space.</summary>
     internal void WriteHole(long offset) => Write(new byte[BlockTable.UsualBlockSize], offset);
 
-    /// <summary>Writes down <see cref="Progress"/>, without a sync: it survives the process, not a power cut.</summary>
+    /// <summary>Saves <see cref="Progress"/> unsynced, so it survives a crash but not a power failure.</summary>
     void NoteProgress();
 
-    /// <summary>Takes the note back.</summary>
+    /// <summary>Deletes the saved progress.</summary>
     void ForgetProgress();
 
-    /// <summary>Has disposing leave the bytes as a crash would. False: no progress is noted, so they go.</summary>
+    /// <summary>Makes disposal leave the data on disk. Returns false if no progress is saved.</summary>
     bool Suspend();
 }
 
-/// <summary>How many bytes an upload has, and a checksum by which they are recognized.</summary>
+/// <summary>The length of an upload so far, in bytes, and a checksum that identifies its data.</summary>
 public readonly record struct UploadProgress(long Length, uint Sum);
 
-/// <summary>Bytes of an upload whose server stopped. They were never synced: the caller compares them.</summary>
+/// <summary>The unsynced data of an upload that a server stop interrupted. Callers must verify it.</summary>
 public interface IInterruptedUpload : IDisposable
 {
     UploadProgress Noted { get; }
 
-    /// <summary>Reads at the offset; 0 at the end.</summary>
+    /// <summary>Reads at the offset. Returns 0 at the end of the data.</summary>
     int Read(Span<byte> into, long offset);
 }
 
 /// <summary>
-/// Changes to a replica on their way in: bytes at any offset. Disposing it before <see cref="IUpload.Complete"/>
-/// removes them.
+/// An in-place update of a replica, with writes at any offset. Disposing it before <see cref="IUpload.Complete"/>
+/// discards the changes.
 /// </summary>
 public interface IUpdate : IUpload
 {
     long Length { get; }
 
-    /// <summary>Reads what the replica would be now; 0 at the end.</summary>
+    /// <summary>Reads the replica with the changes applied. Returns 0 at the end of the data.</summary>
     int Read(Span<byte> into, long offset);
 
-    /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
+    /// <summary>Truncates the file, or extends it with zeros.</summary>
     void SetLength(long length);
 
-    /// <summary>From here on nothing counts of the bytes that are updated.</summary>
+    /// <summary>The offset from which the original data is no longer used.</summary>
     long BasisEnd { get; }
 
-    /// <summary>
-    /// Ranges that were written, in order. With them and both lengths another replica can be made equal.
-    /// </summary>
+    /// <summary>The written ranges, in order. With both lengths, they suffice to update another replica.</summary>
     IEnumerable<(long Start, int Length)> Changes { get; }
 }
 
-/// <summary>Bytes of one complete replica.</summary>
+/// <summary>The data of one complete replica, opened for reading.</summary>
 public interface IStoredBytes : IDisposable
 {
     ReplicaRecord Record { get; }
 
-    /// <summary>The record for who needs no checksums of blocks: those of a large file are not read for it.</summary>
+    /// <summary>The record header. For a large file, it does not load the block checksums.</summary>
     internal ReplicaRecord Head => Record;
 
-    /// <summary>Bytes that are there; differs from the record's size only on a broken replica.</summary>
+    /// <summary>The length on disk, in bytes. Differs from the record's size only if the replica is corrupt.</summary>
     long Length { get; }
 
     /// <summary>
-    /// Reads at the offset; 0 at the end. EIO when the bytes are not those that were stored, as far as their record
-    /// tells.
+    /// Reads at the offset, and returns 0 at the end. Throws EIO if the data does not match the checksums in its
+    /// record.
     /// </summary>
     int Read(Span<byte> into, long offset);
 
-    /// <summary>The same for bytes whatever they are.</summary>
+    /// <summary>Reads at the offset without verifying checksums.</summary>
     int ReadUnchecked(Span<byte> into, long offset);
 }
 
-/// <summary>Counts of a mount.</summary>
-/// <param name="Free">For us, without what the system reserves for root.</param>
-/// <param name="Busy">How long the device has had something to do, since the machine started; zero where the system
-///     does not say.</param>
+/// <summary>The usage statistics of a mount.</summary>
+/// <param name="Free">The available bytes, excluding those reserved for root.</param>
+/// <param name="Busy">
+/// The device's total busy time since the machine started, or zero if the system does not report it.
+/// </param>
 public readonly record struct DiskSpace(ulong Capacity, ulong Free, ulong Inodes, ulong InodesFree, TimeSpan Busy)
 {
     internal bool IsReadOnly { get; init; }
@@ -245,11 +237,11 @@ public readonly record struct DiskSpace(ulong Capacity, ulong Free, ulong Inodes
     internal ulong Dead { get; init; }
 }
 
-/// <summary>What lies in one folder of a mount.</summary>
-/// <param name="Kept">Whole replicas.</param>
-/// <param name="Complete">Whole replicas that were not yet kept when their server stopped.</param>
-/// <param name="Partial">Opens that ended mid-way.</param>
-/// <param name="Strange">Files without a readable record: paths.</param>
+/// <summary>The contents of one folder of a mount.</summary>
+/// <param name="Kept">The finalized replicas.</param>
+/// <param name="Complete">Complete replicas that were not yet finalized when their server stopped.</param>
+/// <param name="Partial">The opens of incomplete uploads.</param>
+/// <param name="Strange">The paths of files without a readable record.</param>
 public sealed record FoundFolder(
     IReadOnlyList<ReplicaRecord> Kept,
     IReadOnlyList<ReplicaRecord> Complete,

@@ -7,21 +7,19 @@ namespace Eos.Fst;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiskFault(Errno why, string text, Exception? inner = null) : IOException(text, inner)
 {
-    /// <summary>ENFILE and EMFILE: they say nothing of the disk, and pass when others close their files.</summary>
+    /// <summary>ENFILE and EMFILE, which are transient and do not indicate a disk failure.</summary>
     private const int SystemHasNoHandles = 23,
         ProcessHasNoHandles = 24;
 
     public Errno Why { get; } = why;
 
-    /// <summary>What is wrong with the replica that an update changes; null: the failure is the update's own.</summary>
+    /// <summary>The fault of the replica being updated, or null if the update itself failed.</summary>
     internal ReplicaFault? OfBasis { get; init; }
 
-    /// <summary>The bytes were read and are wrong: another try would not help.</summary>
+    /// <summary>Whether the data was read but is corrupt, so that a retry would not help.</summary>
     internal bool IsDamage { get; init; }
 
-    /// <summary>
-    /// Any failure of file input or output as a disk fault; the operating system's number where there is one, else EIO.
-    /// </summary>
+    /// <summary>Converts an I/O exception to a disk fault with the operating system's errno, or else EIO.</summary>
     public static DiskFault From(Exception failure) =>
         failure switch
         {
@@ -42,10 +40,10 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
             _ => new DiskFault(Errno.InputOutput, failure.Message, failure),
         };
 
-    /// <summary>Whether the exception is about input or output at all.</summary>
+    /// <summary>Checks whether the exception is an I/O error.</summary>
     public static bool Covers(Exception failure) => failure is IOException or UnauthorizedAccessException;
 
-    /// <summary>Runs disk work, and throws its failures as disk faults.</summary>
+    /// <summary>Runs a disk operation, and rethrows its I/O errors as disk faults.</summary>
     internal static T Guard<T>(Func<T> work)
     {
         try

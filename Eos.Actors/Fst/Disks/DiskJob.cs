@@ -3,12 +3,12 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What an effect of a filesystem does on its disk.</summary>
-/// <param name="Run">Does it, and gives the message that says so.</param>
-/// <param name="Failed">The message if the disk refuses.</param>
+/// <summary>The disk operation that carries out a filesystem effect.</summary>
+/// <param name="Run">Runs the operation and returns the result message.</param>
+/// <param name="Failed">Creates the result message for a disk error.</param>
 internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
 {
-    /// <param name="system">Measures the process.</param>
+    /// <param name="system">Measures the resource usage of the process.</param>
     public static DiskJob For(
         FilesystemEffect effect,
         IDisk disk,
@@ -36,7 +36,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             _ => throw new InvalidOperationException($"no hand for {effect.GetType().Name}"),
         };
 
-    /// <summary>Its message is an array of <see cref="Deleted"/>.</summary>
+    /// <summary>Creates a deletion job, whose result is an array of <see cref="Deleted"/>.</summary>
     public static DiskJob For(DeleteRound round, IDisk disk) => new(() => round.Run(disk), no => round.Results(0, no));
 
     private static Attached Attach(IDisk disk, FstProtocol.FsIdentity identity, FilesystemEffect.Attach x)
@@ -52,7 +52,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
         disk.DropInterrupted(facts.Now + -facts.Settings.InterruptedLife);
         var space = disk.Space();
         if (!space.IsReadOnly)
-            disk.TakeCleanStop(); // it may have been read-only when it was attached
+            disk.TakeCleanStop(); // The disk may have been read-only when it was attached.
         return new Measured(space, null) { Replicas = disk.CountReplicas() };
     }
 

@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Runs disk jobs one after the other, never in an actor's turn, and never in the way of one. The one place that turns
-/// a failing disk into a message.
+/// Runs disk jobs one at a time, outside message handlers and without blocking actors. This is the only place that
+/// converts disk errors to messages.
 /// </summary>
 internal sealed class DiskLane
 {
@@ -12,8 +12,8 @@ internal sealed class DiskLane
     private Task _last = Task.CompletedTask;
 
     /// <summary>
-    /// Appends a job. Its result, or what <paramref name="failed"/> makes of a disk's refusal; anything else that it
-    /// throws is a fault.
+    /// Queues a job. Returns its result, or the message that <paramref name="failed"/> creates for a disk error. Any
+    /// other exception faults the task.
     /// </summary>
     public Task<object> Run(Func<object> job, Func<Refusal, object> failed)
     {
@@ -45,7 +45,7 @@ internal sealed class DiskLane
         }
     }
 
-    /// <summary>In an idle process the actor's thread does the job after its turn. Else the pool does.</summary>
+    /// <summary>Runs a job on the actor's thread after its handler when idle, or else on the pool.</summary>
     private sealed class NearScheduler : TaskScheduler
     {
         public static NearScheduler Instance { get; } = new();

@@ -44,13 +44,13 @@ public sealed class FolderDisk : IDisk
     internal FreeSpace Free { get; }
     internal ReplicaCensus Census { get; }
 
-    /// <summary>Is told of each replica, and where it lies, just before it is deleted.</summary>
+    /// <summary>Called with the id and path of each replica just before it is deleted.</summary>
     internal Action<FileId, string>? Deleting { get; set; }
 
-    /// <summary>Where the bytes of a file lie.</summary>
+    /// <summary>Returns the path of a file's data.</summary>
     public string PathOf(FileId file) => Paths.PathOf(file);
 
-    /// <summary>What the label of a mount says; nulls where there is none.</summary>
+    /// <summary>Returns the id and UUID from the mount's label, or nulls for missing values.</summary>
     public (FsId? Id, string? Uuid) ReadLabel() => Guard(_label.Read);
 
     public void Attach(FsId id, string uuid, bool labelled) => Guard(() => _label.Attach(id, uuid, labelled));

@@ -4,14 +4,14 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The label of a mount: which filesystem it is.</summary>
+/// <summary>Reads, writes and verifies the label that identifies a mount's filesystem.</summary>
 internal sealed class FolderLabel(FolderDisk disk, string root)
 {
     public const string UuidLabel = ".eosfsuuid";
     private const string IdLabel = ".eosfsid";
     private const string NewSuffix = StableStorage.NewSuffix;
 
-    /// <summary>Null: it was not attached yet.</summary>
+    /// <summary>The UUID of the filesystem, or null until the mount is attached.</summary>
     private volatile string? _uuid;
 
     public void Attach(FsId id, string uuid, bool labelled)
@@ -25,7 +25,7 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
         if ((foundId, foundUuid) == (wantedId, uuid) || RepairLabel(id, uuid))
         {
             if (!labelled)
-                disk.Volume.SyncFolder(root); // an earlier life may have ended before it did so
+                disk.Volume.SyncFolder(root); // An earlier run may have stopped before it synced the label.
             disk.Volume.CloseToOthers(root);
             _uuid = uuid;
             return;
@@ -61,7 +61,7 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
     }
 
     /// <summary>
-    /// Both files or none: a label that may be lost is written again when the mount is attached again.
+    /// Writes both label files or neither, so that the next attach rewrites a label that is not durable.
     /// </summary>
     private void WriteLabel(string uuid, string id)
     {
@@ -78,7 +78,7 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
         }
     }
 
-    /// <summary>False: the copy that has a checksum is missing too, or is that of another filesystem.</summary>
+    /// <summary>Restores the label from its checksummed copy. Returns false without a matching copy.</summary>
     private bool RepairLabel(FsId id, string uuid)
     {
         if (StoreLabel.Read(disk) is not { } copy || (copy.Id, copy.Uuid) != (id, uuid))

@@ -4,19 +4,19 @@ using static Eos.Fst.FolderPaths;
 
 namespace Eos.Fst;
 
-/// <summary>Lists what lies on a mount.</summary>
+/// <summary>Lists the contents of a mount.</summary>
 internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
 {
-    /// <summary>The numbers of the folders, in order.</summary>
+    /// <summary>Returns the folder numbers, in order.</summary>
     public List<ulong> ListFolders() => Numbers(disk.Root, areFolders: true);
 
-    /// <summary>The numbers of the files that have bytes in the folder of that number, in order.</summary>
+    /// <summary>Returns the ids of the files that have data in the given folder, in order.</summary>
     public List<ulong> ListFiles(ulong number) =>
         DiskFault.Guard(() =>
             disk.Volume.Exists(paths.Folder(number)) ? Numbers(paths.Folder(number), areFolders: false) : []
         );
 
-    /// <summary>The opens that have bytes under their own names in the folder of that file.</summary>
+    /// <summary>Returns the opens that have <c>.part</c> files in the same folder as the given file.</summary>
     public IEnumerable<(FileId File, OpenId Open)> ListPartsBeside(FileId file)
     {
         foreach (var name in disk.Volume.Exists(paths.FolderOf(file)) ? FilesIn(paths.FolderOf(file)) : [])
@@ -39,13 +39,13 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
             };
     }
 
-    /// <summary>What lies in the folder of that number; nothing if there is none.</summary>
+    /// <summary>Classifies the contents of a folder. The result is empty if the folder does not exist.</summary>
     public FoundFolder Survey(ulong number) => DiskFault.Guard(() => Survey(paths.Folder(number)));
 
     public IEnumerable<string> FilesIn(string folder) =>
         disk.Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
 
-    /// <summary>The names in a folder that are numbers, in order.</summary>
+    /// <summary>Returns the hexadecimal names in a folder as sorted numbers.</summary>
     private List<ulong> Numbers(string folder, bool areFolders) =>
         DiskFault.Guard(() =>
             disk
@@ -64,7 +64,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
         var partial = new List<FstProtocol.Held>();
         var strange = new List<string>();
         var names = (disk.Volume.Exists(folder) ? FilesIn(folder) : [])
-            .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // they go with their bytes
+            .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // These are deleted with their data.
             .ToHashSet(StringComparer.Ordinal);
         foreach (var name in names)
         {
@@ -93,12 +93,12 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
             }
         }
 
-        // The clients of uploads with a note may come back.
+        // Uploads with saved progress may be resumed by their clients.
         partial.RemoveAll(upload => disk.Volume.Exists(paths.NotePath(upload.File, upload.Open)));
         return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
     }
 
-    /// <summary>A listing may miss a record that is renamed meanwhile, under both its names.</summary>
+    /// <summary>Checks for a file's record, also on disk, as a listing can miss one being renamed.</summary>
     private bool HasRecord(HashSet<string> names, string path) =>
         names.Contains(Path.GetFileName(path) + RecordSuffix)
         || HasOpenRecord(names, Path.GetFileName(path))

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The names of the files of a mount. docs/internals/data-path.md lists them.</summary>
+/// <summary>Builds the paths of a mount's files, which are listed in docs/internals/data-path.md.</summary>
 internal sealed class FolderPaths(string root)
 {
     public const string PartSuffix = ".part",
@@ -19,7 +19,7 @@ internal sealed class FolderPaths(string root)
 
     public static ulong FolderNumberOf(FileId file) => file.Value / FilesPerFolder;
 
-    /// <summary>Reads <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c>.</summary>
+    /// <summary>Parses a name of the form <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c>.</summary>
     public static bool TryParsePart(string name, out FstProtocol.Held held)
     {
         held = default;
@@ -52,7 +52,7 @@ internal sealed class FolderPaths(string root)
     public string NotePath(FileId file, OpenId open) =>
         Path.Combine(NotesFolder, Path.GetFileName(PartPath(file, open)));
 
-    /// <summary>What an open may leave, in the order of removal: a record alone describes the file's bytes.</summary>
+    /// <summary>Returns an open's files in deletion order: a lone record would describe the replica.</summary>
     public string[] FilesOf(FileId file, OpenId open) =>
         [RecordPath(file, open), RecordPath(file, open) + NewSuffix, RoomPath(file, open), PartPath(file, open)];
 

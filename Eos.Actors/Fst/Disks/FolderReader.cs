@@ -2,14 +2,14 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Opens the replicas of a mount, and reads their records.</summary>
+/// <summary>Opens the replicas of a mount and reads their records.</summary>
 internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
 {
     private const int Tries = 5;
 
     public IStoredBytes Open(FileId file, OpenId open)
     {
-        for (var attempt = 0; attempt < Tries; attempt++) // a Keep may rename between two of our looks
+        for (var attempt = 0; attempt < Tries; attempt++) // A concurrent Keep may rename files between checks.
         {
             if (TryOpen(paths.RecordPath(file), paths.PathOf(file), open) is { } kept)
                 return kept;
@@ -36,7 +36,7 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
     public ReplicaRecord? FindRecord(FileId file) =>
         DiskFault.Guard(() => disk.Volume.Exists(paths.PathOf(file)) ? ReadRecord(paths.RecordPath(file)) : null);
 
-    /// <summary>The checksums of its blocks may be unread.</summary>
+    /// <summary>Reads a record's header. The block checksums may not be loaded.</summary>
     public ReplicaRecord? ReadRecord(string path)
     {
         using var record = RecordFile.Open(disk.Volume, path);
@@ -46,7 +46,7 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
     public IVolumeFile OpenToRead(string path) =>
         disk.Volume.Open(path, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
 
-    /// <summary>What a disk that is away seems to lack may be there all the same: that is EAGAIN.</summary>
+    /// <summary>Returns ENOENT for missing data. Throws EAGAIN if the disk is offline and may have it.</summary>
     public DiskFault Missing(string text)
     {
         disk.CheckLabel(Errno.TryAgain);

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Changes to the bytes of a replica. They lie beside it, whole blocks at their own offsets in a sparse file, until
-/// they are kept. Not thread-safe.
+/// An in-place update of a replica. Changed blocks are stored whole, at their own offsets in a separate sparse file,
+/// until the update is finalized. Not thread-safe.
 /// </summary>
 internal sealed class FolderUpdate : IUpdate
 {
@@ -24,9 +24,9 @@ internal sealed class FolderUpdate : IUpdate
     private bool _isComplete;
     private (Checksum Whole, BlockTable Blocks)? _sums;
 
-    /// <param name="basis">What is changed; its own from now on.</param>
-    /// <param name="blocks">Its checksums.</param>
-    /// <param name="record">What becomes the record, but for size, checksums and times.</param>
+    /// <param name="basis">The replica to change. The update takes ownership of it.</param>
+    /// <param name="blocks">The replica's block checksums.</param>
+    /// <param name="record">The new record, except for its size, checksums and times.</param>
     public FolderUpdate(FolderDisk disk, IStoredBytes basis, BlockTable blocks, ReplicaRecord record, string path)
     {
         _disk = disk;
@@ -46,7 +46,7 @@ internal sealed class FolderUpdate : IUpdate
 
     public long Length { get; private set; }
 
-    /// <summary>The bytes never become a replica.</summary>
+    /// <summary>Whether this is scratch data that never becomes a replica.</summary>
     public bool IsScratch { get; init; }
 
     private int BlockSize => _blocks.BlockSize;
@@ -62,7 +62,7 @@ internal sealed class FolderUpdate : IUpdate
         var stored = 0L;
         Guarded(() => stored = _handle.Length);
         var read = stored > offset ? ReadOwn(into[..max], offset) : 0;
-        into[read..max].Clear(); // what nobody has written
+        into[read..max].Clear(); // Unwritten ranges read as zeros.
         return max;
     }
 
@@ -93,7 +93,7 @@ internal sealed class FolderUpdate : IUpdate
         Resize(length);
     }
 
-    /// <summary>Holes of earlier updates count too, or small steps would lead anywhere.</summary>
+    /// <summary>Enforces the hole limit. Holes of earlier updates count too, or small steps could bypass it.</summary>
     private void CheckHolesUpTo(long end)
     {
         if (!HoleLimit.Applies(_record.Checksum.Type) || end - Length < BlockSize)
@@ -107,7 +107,7 @@ internal sealed class FolderUpdate : IUpdate
         if (length == Length)
             return;
         _sums = null;
-        // the block at the shorter end changes its length, and its checksum with it
+        // The block at the shorter end changes its length, and therefore its checksum.
         var shorter = Math.Min(length, Length);
         if (shorter % BlockSize != 0)
             TakeBlock(shorter / BlockSize, copies: true);
@@ -163,8 +163,8 @@ internal sealed class FolderUpdate : IUpdate
 
     private bool IsChanged(long block) => block * BlockSize >= _basisEnd || _changed.Contains(block);
 
-    /// <summary>The block is changed from now on.</summary>
-    /// <param name="copies">Not all of it is written: it begins with the older bytes.</param>
+    /// <summary>Marks a block as changed, and reserves its space.</summary>
+    /// <param name="copies">Whether to copy the old data first, because the block is only partly written.</param>
     private void TakeBlock(long block, bool copies)
     {
         if (_changed.Contains(block))
@@ -172,19 +172,19 @@ internal sealed class FolderUpdate : IUpdate
         Guarded(() => _disk.Free.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { }));
         if (copies && !IsChanged(block))
             CopyFromBasis(block);
-        _changed.Add(block); // not before: a block that is taken counts with whatever it has
+        _changed.Add(block); // Only after the copy, because reads use whatever a changed block contains.
     }
 
     /// <summary>
-    /// A block needs its space a second time when it is copied into the replica, unless it replaces stored bytes there.
+    /// Reserves the extra space needed to copy a block into the replica, unless it overwrites allocated data.
     /// </summary>
-    /// <returns>Bytes that could not be held.</returns>
+    /// <returns>The number of bytes that could not be reserved.</returns>
     private ulong HoldRoomFor(long block)
     {
         var isStored =
             (block + 1) * BlockSize <= _basisEnd
             && _blocks.Holes.CountFrom(block) == 0
-            && _blocks.Crcs[(int)_blocks.IndexOf(block)] != CrcOfHole; // earlier releases list their holes
+            && _blocks.Crcs[(int)_blocks.IndexOf(block)] != CrcOfHole; // Older releases store checksums for holes.
         if (IsScratch || isStored)
             return 0;
         var missing = _disk.Updates.HoldRoom(_record, _room, BlockSize);
@@ -210,7 +210,7 @@ internal sealed class FolderUpdate : IUpdate
     }
 
     /// <summary>
-    /// Only blocks that were written are read; a type of checksum that can't be joined needs all bytes.
+    /// Computes the checksums. Reads only changed blocks, unless the checksum type cannot be combined.
     /// </summary>
     private (Checksum Whole, BlockTable Blocks) ComputeSums()
     {
@@ -246,11 +246,11 @@ internal sealed class FolderUpdate : IUpdate
                 : Math.Min(block + _blocks.Holes.CountFrom(block), _basisEnd / BlockSize);
         if (end <= block || _changed.Contains(block))
             return 0;
-        var next = _changed.GetViewBetween(block, end - 1).Min; // 0 if there is none
+        var next = _changed.GetViewBetween(block, end - 1).Min; // 0 if there is none.
         return (next > block ? next : end) - block;
     }
 
-    /// <param name="bytes">As long as the next block of the table.</param>
+    /// <param name="bytes">A buffer with the length of the table's next block.</param>
     private void AddBlock(BlockTableBuilder table, ChecksumStream whole, Span<byte> bytes)
     {
         var block = table.Count;
@@ -272,7 +272,7 @@ internal sealed class FolderUpdate : IUpdate
             at += Read(bytes[at..], start + at);
     }
 
-    /// <summary>A failure here is not final: the next read opens the replica again, repaired perhaps.</summary>
+    /// <summary>Reads the original replica. Reopens it after a failure, as it may have been repaired.</summary>
     private int ReadBasis(Span<byte> into, long offset)
     {
         if (_isBasisBad)
@@ -321,8 +321,8 @@ internal sealed class FolderUpdate : IUpdate
     }
 
     /// <summary>
-    /// A second fsync would succeed although the bytes are lost: so after one failure nothing of this update succeeds
-    /// any more.
+    /// Runs a disk operation. After one failure all later operations fail too, because a second fsync would succeed
+    /// even though data was lost.
     /// </summary>
     private void Guarded(Action work)
     {

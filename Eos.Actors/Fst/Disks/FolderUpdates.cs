@@ -4,19 +4,19 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Changes replicas in place.</summary>
+/// <summary>Updates replicas in place.</summary>
 /// <remarks>
-/// An update that is complete has its changed blocks in <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c> and says in
-/// its record which they are. Keeping it copies them into the file's bytes, replaces the file's record, and removes
-/// both. A crash at any point leaves enough to do it again, and to read the new bytes meanwhile. Until
-/// then <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.room</c> holds the space that the file's bytes will grow by.
+/// A complete update has its changed blocks in <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c> and lists them in its
+/// record. Finalizing it copies the blocks into the replica, replaces the replica's record, and removes both temporary
+/// files. After a crash at any point, this can be repeated, and the new data is readable meanwhile. Until then,
+/// <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.room</c> reserves the space by which the replica will grow.
 /// </remarks>
 internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
 {
-    /// <summary>Held while blocks are copied into a file's bytes.</summary>
+    /// <summary>Striped locks, held while blocks are copied into a replica.</summary>
     private readonly Lock[] _copying = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
 
-    /// <summary>Updates that have files here. Those of earlier runs are found by the sweep.</summary>
+    /// <summary>The updates that have temporary files. The sweep finds those of earlier runs.</summary>
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _updates = new();
 
     public ICollection<(FileId File, OpenId Open)> Unsettled => _updates.Keys;
@@ -55,9 +55,9 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
 
     public void Forget(FileId file, OpenId open) => _updates.TryRemove((file, open), out _);
 
-    /// <summary>Adds to the space that is held for copying an update into the file's bytes.</summary>
-    /// <param name="held">Bytes that are held already.</param>
-    /// <returns>Bytes that the file system can't hold, so that they have to be free.</returns>
+    /// <summary>Reserves more space for copying an update into the replica.</summary>
+    /// <param name="held">The number of bytes already reserved.</param>
+    /// <returns>The number of bytes that the file system cannot preallocate, and that must be free instead.</returns>
     public ulong HoldRoom(ReplicaRecord update, long held, int more)
     {
         using var room = disk.Volume.Open(
@@ -74,7 +74,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         lock (_copying[record.File.Value % (ulong)_copying.Length])
         {
             var kept = disk.Reader.ReadRecord(paths.RecordPath(record.File));
-            if (kept is null || kept.Generation < record.Generation) // else it is done, or a later one is
+            if (kept is null || kept.Generation < record.Generation) // Otherwise this or a later update is applied.
             {
                 CopyChanges(record);
                 lock (disk.Writer.LockOf(record.File))
@@ -90,7 +90,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
                     );
                 }
             }
-            // the other one alone is what an upload leaves that was cut off
+            // Remove the record before the part file, which alone looks like an interrupted upload.
             disk.Volume.Remove(paths.RoomPath(record.File, record.Open));
             disk.Volume.Remove(paths.RecordPath(record.File, record.Open));
             disk.Volume.Remove(paths.PartPath(record.File, record.Open));
@@ -98,7 +98,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         }
     }
 
-    /// <summary>The space that was held passes to the file's bytes, before an upload can take it.</summary>
+    /// <summary>Transfers the reserved space to the replica before an upload can take it.</summary>
     private void HandOverRoom(ReplicaRecord record, IVolumeFile to)
     {
         var runs = record.Update!.Runs;
@@ -128,7 +128,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
             if (to.Length > update.BasisEnd)
                 to.SetLength(update.BasisEnd);
             HandOverRoom(record, to);
-            foreach (var block in update.Written) // where nobody wrote, the file grows by zeros that take no room
+            foreach (var block in update.Written) // Unwritten ranges stay sparse.
                 if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
                     pages.Add(block, buffer);
             to.SetLength((long)record.Size);
@@ -136,7 +136,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         }
         catch (IOException)
         {
-            disk.Volume.Forget(path); // else the same bytes, written there again, may be lost without an error
+            disk.Volume.Forget(path); // Drop cached pages, or a rewrite of the same data may be lost silently.
             throw;
         }
         finally
@@ -145,7 +145,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         }
     }
 
-    /// <summary>Returns how many bytes there were; they stay in the buffer.</summary>
+    /// <summary>Copies one block and returns its length. The data remains in the buffer.</summary>
     private static int Copy(IVolumeFile from, IVolumeFile to, long start, Span<byte> buffer)
     {
         for (var at = 0; at < buffer.Length; )
@@ -159,7 +159,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         return buffer.Length;
     }
 
-    /// <summary>What a file has before anything is written.</summary>
+    /// <summary>The empty replica on which a scratch update is based.</summary>
     private sealed class NoBytes(ReplicaRecord record) : IStoredBytes
     {
         public ReplicaRecord Record => record;

@@ -2,14 +2,14 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>A temporary file that becomes a replica, or nothing.</summary>
+/// <summary>Writes an upload to a temporary file, which either becomes a replica or is deleted.</summary>
 internal sealed class FolderUpload : IResumableUpload
 {
     private const long WriteBackEvery = 16 << 20;
 
     /// <summary>
-    /// Bytes that are reserved ahead of an upload that does not say how many come: as many as it has, within these
-    /// bounds.
+    /// The bounds of the space reserved ahead for an upload of unknown size, in bytes. Within them, the reservation
+    /// doubles each time.
     /// </summary>
     private const long LeastAhead = 64 << 10,
         MaxAhead = 4 << 20;
@@ -122,11 +122,11 @@ internal sealed class FolderUpload : IResumableUpload
     public void Complete(ReplicaRecord record) =>
         CompleteAs(record with { Blocks = (_sums ??= _summer.Finish()).Blocks });
 
-    /// <summary>The same with the checksums of blocks that the record has.</summary>
+    /// <summary>Completes the upload with the block checksums that are already in the record.</summary>
     public void CompleteAs(ReplicaRecord record) =>
         Attempt(() =>
         {
-            // the length stays the same; what was reserved beyond it is given back
+            // Release the space reserved beyond the end. The length does not change.
             if (_reserved > _written)
                 _handle.SetLength(_written);
             _handle.Sync();
@@ -148,26 +148,26 @@ internal sealed class FolderUpload : IResumableUpload
         }
     }
 
-    /// <summary>ENOSPC unless there is room for the bytes up to there.</summary>
+    /// <summary>Reserves space up to the given offset, or throws ENOSPC.</summary>
     private void Reserve(long end) =>
         _disk.Free.Reserve(
             () =>
             {
                 var more = end - _reserved;
                 var isTaken = more == 0 || _handle.Reserve(_reserved, more);
-                _reserved = isTaken ? end : Math.Min(end, _written + MaxAhead); // others may take the rest meanwhile
+                _reserved = isTaken ? end : Math.Min(end, _written + MaxAhead); // Others may use up the rest.
                 return isTaken ? 0 : (ulong)(end - _written);
             },
             () =>
             {
-                _handle.SetLength(_written); // what is reserved beyond goes with it
+                _handle.SetLength(_written); // Truncating also releases the reservation.
                 _reserved = _written;
             }
         );
 
     /// <summary>
-    /// A second fsync would succeed although the bytes are lost: so after one failure nothing of this upload succeeds
-    /// any more.
+    /// Runs a disk operation. After one failure all later operations fail too, because a second fsync would succeed
+    /// even though data was lost.
     /// </summary>
     private void Attempt(Action work)
     {

@@ -3,23 +3,23 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Adds replicas to a mount, and removes them.</summary>
+/// <summary>Adds and removes the replicas of a mount.</summary>
 /// <remarks>
-/// The record of an open marks its data as complete. Keeping an upload renames the data first and the record second. A
+/// An open's record marks its data as complete. Finalizing an upload renames the data first and the record second. A
 /// crash in between leaves the open's record without its data, which shows that the file's data belongs to that open.
 /// </remarks>
 internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
 {
-    /// <summary>Folders of files whose names are known to be on stable storage.</summary>
+    /// <summary>The folders whose creation is known to be durable.</summary>
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
 
-    /// <summary>Uploads that were given up, and that the disk has failed to remove.</summary>
+    /// <summary>Abandoned uploads whose files could not be removed.</summary>
     private readonly ConcurrentDictionary<(FileId, OpenId), bool> _unremoved = new();
 
-    /// <summary>Complete bytes that the disk has failed to rename: they go when their file is deleted.</summary>
+    /// <summary>Complete uploads that could not be renamed. They are removed when their file is deleted.</summary>
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unkept = new();
 
-    /// <summary>Held while a file's record is replaced or removed; a file has one of them.</summary>
+    /// <summary>Striped locks, held while a file's record is replaced or removed.</summary>
     private readonly Lock[] _records = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
 
     public FolderUpload BeginFirst(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
@@ -38,7 +38,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         return new FolderUpload(disk, file, open, paths.PartPath(file, open), reserve, sum);
     }
 
-    /// <summary>Makes a complete upload of an item. It keeps its record, so damage of the bytes still shows.</summary>
+    /// <summary>Writes a pack item as a complete upload with the same record, so corruption still shows.</summary>
     public void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes)
     {
         Discard(record.File, record.Open);
@@ -47,7 +47,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         upload.CompleteAs(record);
     }
 
-    /// <summary>The folder is synced with it, and so the name of the bytes is too.</summary>
+    /// <summary>Writes an open's record and syncs the folder, which also makes the data file's name durable.</summary>
     public void WriteRecord(ReplicaRecord record)
     {
         disk.Volume.WriteFile(paths.RecordPath(record.File, record.Open), ReplicaRecordWire.Write(record));
@@ -75,7 +75,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         disk.Stop.NoteSettled(file, open);
     }
 
-    /// <summary>No power cut takes the new names back.</summary>
+    /// <summary>Finalizes an open and syncs the folder, so that the renames survive a power failure.</summary>
     public void KeepForGood(FileId file, OpenId open)
     {
         Keep(file, open);
@@ -96,16 +96,16 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         var part = paths.PartPath(file, open);
         if (!replaces && !disk.Volume.Exists(part))
         {
-            disk.Volume.Remove(record); // its bytes were renamed without it, and deleted since
+            disk.Volume.Remove(record); // The data was renamed without its record, and has been deleted since.
             return;
         }
-        // nobody takes the new bytes for what another open wrote
+        // Remove the old record first, so that the new data is never attributed to another open.
         if (disk.Volume.Exists(paths.RecordPath(file)) && disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
             disk.Volume.Remove(paths.RecordPath(file));
         if (disk.Volume.Exists(part))
             disk.Census.Change(file, path => disk.Volume.Move(part, path));
         disk.Volume.Move(record, paths.RecordPath(file));
-        if (replaces) // else a power cut brings back what was broken, and that is opened first
+        if (replaces) // Otherwise a power failure could restore the corrupt replica, which is opened first.
             disk.Volume.SyncFolder(paths.FolderOf(file));
     }
 
@@ -119,7 +119,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         disk.Stop.NoteSettled(file, open);
     }
 
-    /// <summary>The same for a transfer that ends, and must end whatever the disk says.</summary>
+    /// <summary>Discards an open's files without throwing, as a transfer must end even if the disk fails.</summary>
     public void GiveUp(FileId file, OpenId open, ProgressNote? note = null)
     {
         try
@@ -129,15 +129,15 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            _unremoved[(file, open)] = true; // for the next copy of these bytes; else the next sweep finds them
+            _unremoved[(file, open)] = true; // Retried when the open begins again, or else by the next sweep.
         }
     }
 
-    /// <param name="mayBeKept">False: the folder has nothing of that file, unless an open has left it.</param>
+    /// <param name="mayBeKept">Returns false for a file that can have only temporary files in the folder.</param>
     public int Delete(IReadOnlyCollection<FileId> all, Func<FileId, bool> mayBeKept)
     {
         disk.CheckLabel();
-        // left alone, a sweep might keep them: their directory may only know that the file has gone elsewhere
+        // Discard unsettled opens too. A sweep might keep them if the directory only records that the file moved.
         var unsettled = disk
             .Updates.Unsettled.Union(_unkept.Keys)
             .Where(left => all.Contains(left.File))
@@ -151,7 +151,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         {
             if (!disk.Volume.Exists(ofFolder.Key))
                 continue;
-            // not kept, so that an open may have left something, whose name is not known
+            // Files without a record may have temporary files with unknown names, so the folder must be listed.
             var never = new HashSet<string>(StringComparer.Ordinal);
             foreach (var file in ofFolder)
             {
@@ -200,7 +200,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         disk.Census.Doubt();
     }
 
-    /// <summary>Whether the folder has anything of the file, or of this open of it.</summary>
+    /// <summary>Checks whether the folder has any data, record or update of the file or the given open.</summary>
     public bool Knows(FileId file, OpenId? open = null)
     {
         if (disk.Updates.Has(file))

@@ -3,20 +3,20 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The space of a mount's device, which other mounts may share.</summary>
+/// <summary>Reserves space on a mount's device, which other mounts may share.</summary>
 internal sealed class FreeSpace(FolderDisk disk)
 {
     private static readonly ConcurrentDictionary<ulong, Lock> Locks = new();
 
-    /// <summary>Held while space of the device is reserved.</summary>
+    /// <summary>The device's lock, held while space is reserved.</summary>
     public Lock Lock => Locks.GetOrAdd(disk.Volume.FindRoom(disk.Root).Device, _ => new Lock());
 
     /// <summary>
-    /// Takes space of the disk, and gives it back with ENOSPC if less than the headroom is free then. Who looks has
-    /// taken his bytes already: so nobody is overlooked, in whatever process and folder of the same disk. In this
-    /// process one does it at a time, lest two who don't both fit refuse each other.
+    /// Reserves space, and releases it with ENOSPC if less than the headroom remains. Reserving before checking
+    /// accounts for concurrent reservations by any process or folder on the device. Within this process they are
+    /// serialized, so that two that do not fit together are not both rejected.
     /// </summary>
-    /// <param name="take">Gives the bytes that it could not take.</param>
+    /// <param name="take">Reserves the space, and returns the number of bytes that it could not reserve.</param>
     public void Reserve(Func<ulong> take, Action giveBack) =>
         DiskFault.Guard(() =>
         {

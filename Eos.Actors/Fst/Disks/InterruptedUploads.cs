@@ -2,9 +2,9 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Uploads that wait for their clients after their server has stopped.</summary>
+/// <summary>Manages uploads that a server stop interrupted and that their clients may resume.</summary>
 /// <remarks>
-/// Each has a <see cref="ProgressNote"/> in <c>.eosuploads</c>, named as its bytes. The sweep leaves those bytes alone.
+/// Each has a <see cref="ProgressNote"/> of the same name in <c>.eosuploads</c>, and the sweep skips it.
 /// </remarks>
 internal sealed class InterruptedUploads(FolderDisk disk, FolderPaths paths)
 {
@@ -14,7 +14,7 @@ internal sealed class InterruptedUploads(FolderDisk disk, FolderPaths paths)
         if (note is null)
             return null;
 
-        // Complete bytes may be committed: only their directory decides about them.
+        // Leave complete data alone: it may be committed, so only its directory can decide.
         var isPartial =
             disk.Volume.Exists(paths.PartPath(file, open)) && !disk.Volume.Exists(paths.RecordPath(file, open));
         var taken = isPartial && note.Read() is { } noted ? OpenInterrupted(paths.PartPath(file, open), noted) : null;
@@ -38,7 +38,7 @@ internal sealed class InterruptedUploads(FolderDisk disk, FolderPaths paths)
 
     private InterruptedUpload OpenInterrupted(string path, UploadProgress noted)
     {
-        // Cutting the file also gives back the space that was reserved for the rest.
+        // Truncating also releases the space reserved for the rest of the upload.
         using (var file = disk.Volume.Open(path, FileMode.Open, FileAccess.Write))
             file.SetLength(Math.Min(noted.Length, file.Length));
         return new InterruptedUpload(disk.Reader.OpenToRead(path), noted);

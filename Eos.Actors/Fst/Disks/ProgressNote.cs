@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Eos.Fst;
 
 /// <summary>
-/// The file with the <see cref="UploadProgress"/> of an upload. It is locked while it is open, so a note that can be
-/// opened belongs to no running upload.
+/// The file that stores an upload's <see cref="UploadProgress"/>. It is locked while open, so if it can be opened, its
+/// upload is not running.
 /// </summary>
 internal sealed class ProgressNote(IVolume volume, string path, IVolumeFile handle) : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class ProgressNote(IVolume volume, string path, IVolumeFile hand
         return new ProgressNote(volume, path, volume.Open(path, FileMode.Create, FileAccess.Write, isExclusive: true));
     }
 
-    /// <summary>Null: it is missing, locked or unreadable.</summary>
+    /// <summary>Returns null if the file is missing, locked or unreadable.</summary>
     public static ProgressNote? TryOpen(IVolume volume, string path)
     {
         try
@@ -43,7 +43,7 @@ internal sealed class ProgressNote(IVolume volume, string path, IVolumeFile hand
         handle.Write(bytes, 0);
     }
 
-    /// <summary>Null: a power cut has torn it.</summary>
+    /// <summary>Returns null if the file is incomplete, as it can be after a power failure.</summary>
     public UploadProgress? Read()
     {
         Span<byte> bytes = stackalloc byte[Size];

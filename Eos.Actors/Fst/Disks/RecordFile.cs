@@ -4,13 +4,13 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// A record on its disk. Of a long one only the head is read, and the checksums of blocks when they are needed; it
-/// stays open for that, and so stays the same when another takes its name. Not thread-safe.
+/// Reads a replica's record from disk. For a long record, only the header is loaded, and block checksums are read on
+/// demand. The file then stays open, so a replacement does not affect this reader. Not thread-safe.
 /// </summary>
-/// <remarks>Nothing checks a checksum that is read alone: a damaged one makes its block count as bad.</remarks>
+/// <remarks>Checksums that are read on demand are not verified: a corrupt one makes its block appear corrupt.</remarks>
 internal sealed class RecordFile : IDisposable
 {
-    /// <summary>Bytes that are read at once.</summary>
+    /// <summary>The size of one read, in bytes.</summary>
     private const int PageSize = 4096;
 
     private readonly IVolumeFile? _file;
@@ -27,14 +27,14 @@ internal sealed class RecordFile : IDisposable
         _whole = file is null ? head : null;
     }
 
-    /// <summary>The checksums of its blocks may be unread.</summary>
+    /// <summary>The record header. Its block checksums may not be loaded.</summary>
     public ReplicaRecord Head { get; }
 
     public ReplicaRecord Whole =>
         _whole ??= ReplicaRecordWire.Read(Read(_file!, 0, _length))
             ?? throw new DiskFault(Errno.InputOutput, $"the record of file {Head.File} is damaged");
 
-    /// <summary>Null: it is missing or damaged.</summary>
+    /// <summary>Returns null if the record is missing or corrupt.</summary>
     public static RecordFile? Open(IVolume volume, string path)
     {
         if (!volume.Exists(path))
@@ -54,7 +54,7 @@ internal sealed class RecordFile : IDisposable
         }
         catch (FileNotFoundException)
         {
-            return null; // it was renamed just now
+            return null; // The record was just renamed.
         }
         finally
         {
@@ -62,7 +62,7 @@ internal sealed class RecordFile : IDisposable
         }
     }
 
-    /// <summary>Of a block that is no hole; null: the table ends before it.</summary>
+    /// <summary>Returns the CRC32C of a block that is not a hole, or null if it is beyond the table.</summary>
     public uint? CrcOf(long block)
     {
         var table = Head.Blocks!;
@@ -89,7 +89,7 @@ internal sealed class RecordFile : IDisposable
         return length < Array.MaxLength ? ReplicaRecordWire.Read(Read(file, 0, length)) : null;
     }
 
-    /// <summary>Zeros where the file ends early.</summary>
+    /// <summary>Reads a range, padded with zeros beyond the end of the file.</summary>
     private static byte[] Read(IVolumeFile file, long at, long length)
     {
         var bytes = new byte[length];

@@ -4,12 +4,11 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// An open file for reading, with its record. Blocks with checksums are checked whenever they are read from the disk.
-/// A small read takes its pages where they have checksums. Else it takes a whole block, and keeps it for the next
-/// one. Not thread-safe.
+/// A replica opened for reading, with its record. Every disk read is verified if checksums exist. A small read uses
+/// page checksums where available; otherwise it reads the whole block and caches it. Not thread-safe.
 /// </summary>
-/// <param name="basis">Has the blocks that an update did not change; null: all are in the first.</param>
-/// <param name="isStillThere">Whether the disk has these bytes yet: an update may have changed them meanwhile.</param>
+/// <param name="basis">The file with the blocks that an update left unchanged, or null without an update.</param>
+/// <param name="isStillThere">Checks whether the disk still has this version, which an update may replace.</param>
 internal sealed class StoredFile(
     IVolumeFile handle,
     IVolumeFile? basis,
@@ -27,7 +26,7 @@ internal sealed class StoredFile(
 
     public long Length { get; } = handle.Length;
 
-    /// <summary>The one file that has all bytes; null: an update lies over them.</summary>
+    /// <summary>The file that has all the data, or null if an update overlays it.</summary>
     public IVolumeFile? Whole => basis is null ? handle : null;
 
     public int Read(Span<byte> into, long offset)
@@ -94,7 +93,7 @@ internal sealed class StoredFile(
         _block = null;
     }
 
-    /// <summary>False: the pages have no checksums, or not these bytes. The whole block tells which.</summary>
+    /// <summary>Returns false if the page checksums are missing or differ, so the whole block is needed.</summary>
     private bool TryReadPages(BlockTable blocks, long start, int inBlock, Span<byte> into)
     {
         Span<uint> row = stackalloc uint[PageSums.PagesOfBlock];

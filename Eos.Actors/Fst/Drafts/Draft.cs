@@ -6,8 +6,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// What was written to an open file since its last commit, on the disk of the server that has answered it. It outlasts
-/// the process. All failures are <see cref="DiskFault"/>. Not thread-safe.
+/// The uncommitted writes to an open file, stored on the disk of the server that acknowledged them. A draft survives a
+/// process restart. All failures throw <see cref="DiskFault"/>. Not thread-safe.
 /// </summary>
 internal sealed class Draft : IDisposable
 {
@@ -20,7 +20,7 @@ internal sealed class Draft : IDisposable
     private readonly DraftLog _log;
     private readonly DraftExtents _extents = new();
 
-    /// <summary>Where the changes begin and end in the log.</summary>
+    /// <summary>The start and end offsets of the change records in the log.</summary>
     private long _first;
     private long _end;
 
@@ -32,21 +32,21 @@ internal sealed class Draft : IDisposable
         Space = new DraftSpace(shelf, file, () => _end);
     }
 
-    /// <summary>By which the file was opened.</summary>
+    /// <summary>The capability with which the file was opened.</summary>
     public string Capability { get; private set; } = "";
 
     public DraftBasis Basis { get; private set; }
 
-    /// <summary>Of the file with the changes.</summary>
+    /// <summary>The file's length with the changes applied, in bytes.</summary>
     public long Length { get; private set; }
 
-    /// <summary>The least length that the file was given; null: it was given none.</summary>
+    /// <summary>The smallest length that the file was set to, or null if its length was never set.</summary>
     public long? Cut { get; private set; }
 
     /// <summary>The time of the last change.</summary>
     public Instant Modified { get; private set; }
 
-    /// <summary>What the changes take on the disk.</summary>
+    /// <summary>The size of the change records on disk, in bytes.</summary>
     public long Bytes => _end - _first;
 
     public DraftSpace Space { get; }
@@ -71,7 +71,7 @@ internal sealed class Draft : IDisposable
         }
     }
 
-    /// <summary>One that nobody finds again: it goes when it is disposed, or with the process.</summary>
+    /// <summary>Creates an unlinked draft, which disappears when it is disposed or the process exits.</summary>
     public static Draft CreateScratch(IDraftShelf shelf, OpenId open)
     {
         var draft = new Draft(shelf, "", shelf.Create(NameOf(open)));
@@ -89,8 +89,8 @@ internal sealed class Draft : IDisposable
 
     public static string NameOf(OpenId open) => $"{open.Op.Client:N}.{open.Op.Number}";
 
-    /// <summary>Null: there is none.</summary>
-    /// <exception cref="DiskFault">EIO: it is damaged, or the machine has stopped since it was written.</exception>
+    /// <summary>Loads a draft, or returns null if it does not exist.</summary>
+    /// <exception cref="DiskFault">EIO: it is corrupt, or the machine has rebooted since.</exception>
     public static Draft? Load(IDraftShelf shelf, string name)
     {
         if (shelf.Open(name) is not { } file)
@@ -124,17 +124,17 @@ internal sealed class Draft : IDisposable
 
     public void SetLength(long length, Instant now) => Append(new DraftRecord(DraftKind.Length, length, now), default);
 
-    /// <summary>The first range that was written and ends behind the offset, from there on; null: none.</summary>
+    /// <summary>Returns the first written range at or after the offset, clipped to the offset, or null.</summary>
     public DraftExtent? FindFrom(long at) =>
         _extents.FindFrom(at) is { } next ? next.From(Math.Max(at, next.Start)) : null;
 
-    /// <param name="buffer">Of <see cref="DraftLog.LargestBody"/>; the result lies in it.</param>
+    /// <param name="buffer">Receives the result. Must hold <see cref="DraftLog.LargestBody"/> bytes.</param>
     public ReadOnlyMemory<byte> Read(DraftExtent extent, byte[] buffer) =>
         _log.Read(extent.Record, buffer) is null
             ? throw DraftLog.Damaged()
             : buffer.AsMemory(extent.Skip, extent.Length);
 
-    /// <summary>The changes are for another file from now on.</summary>
+    /// <summary>Changes the file that the draft applies to.</summary>
     public void Rebase(DraftBasis basis)
     {
         var body = new byte[BasisSize];
@@ -144,10 +144,10 @@ internal sealed class Draft : IDisposable
         Basis = basis;
     }
 
-    /// <summary>The changes are committed, or given up.</summary>
+    /// <summary>Empties the draft after its changes were committed or discarded.</summary>
     public void Restart(DraftBasis basis)
     {
-        Rebase(basis); // first: without it an empty draft would replace the file
+        Rebase(basis); // Rebase first, or an empty draft would replace the file.
         _extents.CutAt(0);
         (_end, Cut, Length) = (_first, null, basis.Length);
         Space.Release();
@@ -159,7 +159,7 @@ internal sealed class Draft : IDisposable
         _shelf.Remove(_name);
     }
 
-    /// <summary>It stays on the disk.</summary>
+    /// <summary>Closes the draft and leaves it on disk.</summary>
     public void Dispose() => _log.Dispose();
 
     private void Append(DraftRecord record, ReadOnlyMemory<byte> body)
@@ -206,11 +206,11 @@ internal sealed class Draft : IDisposable
     }
 }
 
-/// <summary>What the changes of a draft are made to.</summary>
-/// <param name="Length">As it was at the last commit.</param>
-/// <param name="IsStored">False: the changes are a whole file, which the last try has sent under this number.</param>
+/// <summary>The file that a draft's changes apply to.</summary>
+/// <param name="Length">The file's length at the last commit.</param>
+/// <param name="IsStored">False if the draft is a whole new file, which the last attempt sent under this id.</param>
 internal readonly record struct DraftBasis(FileId File, long Length, bool IsStored)
 {
-    /// <summary>The client wants the changes to count together, or not at all.</summary>
+    /// <summary>Whether the client requires the changes to be committed atomically.</summary>
     public bool HasCheckpoint { get; init; }
 }

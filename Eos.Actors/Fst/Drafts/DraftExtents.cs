@@ -1,9 +1,9 @@
 namespace Eos.Fst;
 
-/// <summary>Which record of a draft has the newest bytes of each range of the file.</summary>
+/// <summary>Maps each range of a file to the draft record that has its latest data.</summary>
 internal sealed class DraftExtents
 {
-    /// <summary>In order, and apart.</summary>
+    /// <summary>The extents, sorted and non-overlapping.</summary>
     private readonly List<DraftExtent> _all = [];
 
     public IReadOnlyList<DraftExtent> All => _all;
@@ -12,10 +12,10 @@ internal sealed class DraftExtents
 
     public void CutAt(long length) => Clear(length, long.MaxValue);
 
-    /// <summary>The first that ends behind the offset; null: none.</summary>
+    /// <summary>Returns the first extent that ends after the offset, or null.</summary>
     public DraftExtent? FindFrom(long at) => IndexFrom(at) is var i && i < _all.Count ? _all[i] : null;
 
-    /// <summary>Returns the index of the gap.</summary>
+    /// <summary>Removes a range from the extents, and returns the index of the resulting gap.</summary>
     private int Clear(long start, long end)
     {
         var first = IndexFrom(start);
@@ -45,8 +45,8 @@ internal sealed class DraftExtents
     }
 }
 
-/// <param name="Record">Where its record begins in the draft.</param>
-/// <param name="Skip">Bytes of the record's body before it.</param>
+/// <param name="Record">The offset of the extent's record in the draft.</param>
+/// <param name="Skip">The offset of the extent's data in the record's body.</param>
 internal readonly record struct DraftExtent(long Start, int Length, long Record, int Skip)
 {
     public long End => Start + Length;

@@ -4,15 +4,15 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The records in the file of a draft. Each has a head of 29 bytes and a body: CRC-32C of the head's rest and of the
-/// body (4 bytes each), the kind (1), the body's length (4), a number (8) and a time (8), lowest byte first.
+/// Reads and writes the records of a draft file. A record has a body and a little-endian header of 29 bytes: the CRC32C
+/// of the rest of the header (4) and of the body (4), the kind (1), the body's length (4), a number (8) and a time (8).
 /// </summary>
 internal sealed class DraftLog(IDraftFile file) : IDisposable
 {
     public const int HeadSize = 29;
     public const int LargestBody = 256 << 10;
 
-    /// <summary>Returns where the record ends.</summary>
+    /// <summary>Writes a record and returns its end offset.</summary>
     public long Write(long at, DraftRecord record, ReadOnlyMemory<byte> body)
     {
         var head = new byte[HeadSize];
@@ -26,9 +26,9 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
         return at + HeadSize + body.Length;
     }
 
-    /// <summary>Null: the file ends before the record does, so its write was never answered.</summary>
-    /// <param name="buffer">Of <see cref="LargestBody"/>; the body is put there.</param>
-    /// <exception cref="DiskFault">EIO: it is damaged.</exception>
+    /// <summary>Reads a record. Returns null if it is truncated, and thus was never acknowledged.</summary>
+    /// <param name="buffer">Receives the body. Must hold <see cref="LargestBody"/> bytes.</param>
+    /// <exception cref="DiskFault">EIO: the record is corrupt.</exception>
     public (DraftRecord Record, int Length)? Read(long at, Span<byte> buffer)
     {
         Span<byte> head = stackalloc byte[HeadSize];
@@ -43,7 +43,7 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
         return (new((DraftKind)head[8], BinaryPrimitives.ReadInt64LittleEndian(head[13..]), time), body.Length);
     }
 
-    /// <summary>Removes the begin of a record behind the last whole one. Without one the file keeps its time.</summary>
+    /// <summary>Truncates a torn record at the end. If there is none, the modification time is preserved.</summary>
     public void CutTorn(long end)
     {
         if (file.TryRead(stackalloc byte[1], end))
@@ -64,18 +64,18 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
 
 internal readonly record struct DraftRecord(DraftKind Kind, long Number, Instant At);
 
-/// <summary>Append only.</summary>
+/// <summary>The type of a draft record. New values may only be appended.</summary>
 internal enum DraftKind : byte
 {
-    /// <summary>The first, which is written over: the length of the file; see <see cref="DraftBasis"/>.</summary>
+    /// <summary>The first record, overwritten in place: the file's <see cref="DraftBasis"/>.</summary>
     Basis = 1,
 
-    /// <summary>The second: the machine's boot, and the capability of the open.</summary>
+    /// <summary>The second record: the machine's boot id and the open's capability.</summary>
     Terms = 2,
 
-    /// <summary>The offset, and the bytes.</summary>
+    /// <summary>A write, with its offset and data.</summary>
     Write = 3,
 
-    /// <summary>The new length.</summary>
+    /// <summary>A change of the file's length.</summary>
     Length = 4,
 }

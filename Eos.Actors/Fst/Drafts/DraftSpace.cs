@@ -2,22 +2,22 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The space that a draft takes on its disk, and keeps free for its commit. Not thread-safe.</summary>
-/// <param name="end">Where its records end.</param>
+/// <summary>Manages the disk space that a draft uses and reserves for its commit. Not thread-safe.</summary>
+/// <param name="end">Returns the end offset of the draft's records.</param>
 internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> end)
 {
-    /// <summary>More than is asked for is reserved: as much again, up to this.</summary>
+    /// <summary>The max number of extra bytes to reserve. Up to this limit, the reservation doubles.</summary>
     private const long MaxAhead = 4 << 20;
 
-    /// <summary>Where the reserved space ends.</summary>
+    /// <summary>The end offset of the reserved space.</summary>
     private long _reserved;
 
-    /// <summary>Bytes of the disk that are free beside the headroom.</summary>
+    /// <summary>The disk's free bytes, excluding the headroom.</summary>
     public ulong Room => shelf.Room;
 
     public bool IsReserved => _reserved > end();
 
-    /// <summary>Reserves so many bytes behind the records. False: the disk has them not.</summary>
+    /// <summary>Reserves the given bytes after the records. Returns false if the disk lacks the space.</summary>
     public bool TryReserve(long bytes)
     {
         var from = Math.Max(_reserved, end());
@@ -36,11 +36,11 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
         }
         catch (DiskFault full) when (full.Why is Errno.NoSpace or Errno.QuotaExceeded)
         {
-            return false; // another has been quicker
+            return false; // Another writer took the space first.
         }
     }
 
-    /// <summary>Gives back all behind the records.</summary>
+    /// <summary>Releases all space reserved after the records.</summary>
     public void Release()
     {
         _reserved = 0;
@@ -48,8 +48,8 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
     }
 
     /// <summary>
-    /// Makes a function that is told of each extent when it has been read for the last time, and frees its record when
-    /// no other needs that. The draft is damaged from then on.
+    /// Returns a callback to invoke after the last read of each extent. It frees the space of records that no extent
+    /// needs any more, which leaves the draft unusable.
     /// </summary>
     public Action<DraftExtent> Consume(IEnumerable<DraftExtent> extents)
     {
@@ -62,7 +62,7 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
                 return;
             needed.Remove(extent.Record);
             var next = needed.GetViewBetween(extent.Record, end()).Min;
-            // only whole blocks of the disk are freed, so the range joins the one before it
+            // Only whole disk blocks can be freed, so merge the range with the one freed before it.
             var from = freedFrom.Remove(extent.Record, out var before) ? before : extent.Record;
             freedFrom[next] = Math.Min(from, freedFrom.GetValueOrDefault(next, from));
             var start = Math.Max(from, extent.Record - DraftLog.LargestBody);

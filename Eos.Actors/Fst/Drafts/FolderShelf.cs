@@ -2,13 +2,13 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Drafts in the folder <c>.eosdrafts</c> of a mount.</summary>
+/// <summary>Stores drafts in the <c>.eosdrafts</c> folder of a mount.</summary>
 internal sealed class FolderShelf(IDisk disk) : IDraftShelf
 {
     private readonly IVolume _volume = disk.Volume;
     private readonly string _folder = Path.Combine(disk.Root, ".eosdrafts");
 
-    /// <summary>The filesystem has admitted a transfer, so it has found its disk.</summary>
+    /// <summary>Whether the disk is known to be mounted, because the filesystem has admitted a transfer.</summary>
     public bool IsAttached { get; init; }
 
     public Guid Boot => _volume.Boot;
@@ -49,13 +49,13 @@ internal sealed class FolderShelf(IDisk disk) : IDraftShelf
         }
         catch (DiskFault closed) when (closed.Why == Errno.NoEntry)
         {
-            // its file was closed meanwhile
+            // The draft was removed because its file was closed.
         }
     }
 
     public void Remove(string name) => Guarded(() => _volume.Remove(PathOf(name)));
 
-    /// <summary>A node that has just started does not know yet whether its disk is mounted.</summary>
+    /// <summary>Creates the folder after a label check, as the disk may not be mounted at startup.</summary>
     private void CreateFolder()
     {
         if (!IsAttached && !_volume.Exists(Path.Combine(disk.Root, FolderLabel.UuidLabel)))

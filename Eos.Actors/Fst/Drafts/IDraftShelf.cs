@@ -2,39 +2,39 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The files of a mount in which drafts lie. All failures are <see cref="DiskFault"/>.</summary>
+/// <summary>Stores the draft files of a mount. All failures throw <see cref="DiskFault"/>.</summary>
 internal interface IDraftShelf
 {
-    /// <summary>Changes when the machine starts: then what was not synced may be lost.</summary>
+    /// <summary>The machine's boot id. If it has changed, unsynced data may be lost.</summary>
     Guid Boot { get; }
 
-    /// <summary>Bytes that are free beside the headroom.</summary>
+    /// <summary>The free bytes, excluding the headroom.</summary>
     ulong Room { get; }
 
     IDraftFile Create(string name);
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Returns null if the draft does not exist.</summary>
     IDraftFile? Open(string name);
 
-    /// <summary>With the time of their last change.</summary>
+    /// <summary>Lists the drafts with their modification times.</summary>
     IReadOnlyList<(string Name, Instant Changed)> List();
 
-    /// <summary>It counts as changed now, if it is still there.</summary>
+    /// <summary>Sets a draft's modification time to now, if the draft still exists.</summary>
     void Touch(string name);
 
     void Remove(string name);
 }
 
-/// <summary>Bytes that outlast the process, and not a power cut.</summary>
+/// <summary>A draft's file. Its data survives a process restart, but not a power failure.</summary>
 internal interface IDraftFile : IDisposable
 {
-    /// <summary>Fills all of the span; false: the file ends before.</summary>
+    /// <summary>Fills the whole span. Returns false if the file ends first.</summary>
     bool TryRead(Span<byte> into, long at);
 
-    /// <summary>Writes both, one behind the other.</summary>
+    /// <summary>Writes the header followed by the body.</summary>
     void Write(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> body, long at);
 
-    /// <summary>Space that is reserved beyond the length is given back.</summary>
+    /// <summary>Truncates the file, and releases the space reserved beyond the new length.</summary>
     void Cut(long length);
 
     /// <inheritdoc cref="IVolumeFile.Reserve"/>

@@ -3,20 +3,20 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The sum of the checksums of all files' rows in a <see cref="PackIndex"/>, and the same sum as far as a scrub has
-/// read them. They differ if a row is lost or outdated, which no checksum of a row shows. Not thread-safe.
+/// The sum of the checksums of all file rows in a <see cref="PackIndex"/>, which a scrub recomputes. A mismatch reveals
+/// a lost or outdated row, which per-row checksums cannot detect. Not thread-safe.
 /// </summary>
 internal sealed class IndexDigest
 {
     private uint _scrubbed;
 
-    /// <summary>Null: the index has rows without checksums.</summary>
+    /// <summary>The digest, or null if the index has rows without checksums.</summary>
     public uint? Value { get; set; } = 0;
 
-    /// <summary>The scrub has read the rows up to this file.</summary>
+    /// <summary>The last file whose row the scrub has read.</summary>
     public FileId Cursor { get; private set; }
 
-    /// <summary>A row has changed; null: there is none.</summary>
+    /// <summary>Updates the digest for a changed row. Null stands for an absent row.</summary>
     public void Change(FileId file, ItemPlace? before, ItemPlace? after)
     {
         var difference = unchecked(ChecksumOf(file, after) - ChecksumOf(file, before));
@@ -31,7 +31,7 @@ internal sealed class IndexDigest
         Cursor = file;
     }
 
-    /// <summary>All rows are read. An index without a digest gets theirs.</summary>
+    /// <summary>Verifies the digest after all rows were read, or sets it if the index has none.</summary>
     public void EndScrub()
     {
         if ((Value ??= _scrubbed) != _scrubbed)

@@ -3,12 +3,12 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Kept items that lie near each other in one pack, so that one read has them all.</summary>
+/// <summary>Committed items that are close enough in one pack to be fetched with a single read.</summary>
 internal sealed class ItemRun
 {
     private const int MaxBytes = 1 << 20;
 
-    /// <summary>To read over so many bytes takes less time than a seek.</summary>
+    /// <summary>The largest gap that is faster to read than to seek over, in bytes.</summary>
     private const int LongestGap = 128 << 10;
 
     private readonly PackFiles _packs;
@@ -18,14 +18,14 @@ internal sealed class ItemRun
 
     public IEnumerable<FileId> Files => _items.Select(item => item.File);
 
-    /// <summary>Bytes that are read, with the gaps.</summary>
+    /// <summary>The number of bytes to read, including gaps.</summary>
     public int Length => End - First.Offset;
 
     private ItemPlace First => _items[0].Place;
 
     private int End => _items[^1].Place.Offset + _items[^1].Place.Length;
 
-    /// <summary>Of those files that have items, in the order of their bytes. It reads only the index.</summary>
+    /// <summary>Groups the items of the given files into runs, in disk order. Reads only the index.</summary>
     public static List<ItemRun> Find(PackLog log, IEnumerable<FileId> files)
     {
         var items =
@@ -45,8 +45,8 @@ internal sealed class ItemRun
     }
 
     /// <summary>
-    /// The bytes of each item last until the next. It leaves out what has a damaged head or was moved meanwhile, and
-    /// all if the read fails. Lazy.
+    /// Lazily yields the items, each valid until the next. Skips items that have a corrupt header or have moved, and
+    /// yields nothing if the read fails.
     /// </summary>
     public IEnumerable<IStoredBytes> Read()
     {
@@ -81,7 +81,7 @@ internal sealed class ItemRun
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            return 0; // a read of each item shows which ones it is about
+            return 0; // Reading the items one by one shows which are affected.
         }
     }
 }

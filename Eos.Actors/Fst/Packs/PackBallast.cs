@@ -3,14 +3,14 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Space that a disk with packs holds in an empty file. To free any space it must first write marks and the index, also
-/// when others have taken its headroom. Not thread-safe.
+/// An empty file that reserves emergency space on a disk with packs. Freeing space requires writing markers and the
+/// index first, even if others have used up the headroom. Not thread-safe.
 /// </summary>
 internal sealed class PackBallast(FolderDisk disk, string path, long bytes)
 {
     private bool _isHeld;
 
-    /// <summary>Takes the space, unless the disk has little room.</summary>
+    /// <summary>Reserves the space, unless the disk is nearly full.</summary>
     public void Hold()
     {
         if (_isHeld || disk.Volume.FindRoom(disk.Root).Free < disk.Headroom + (ulong)(64 * bytes))
@@ -21,7 +21,7 @@ internal sealed class PackBallast(FolderDisk disk, string path, long bytes)
         _isHeld = true;
     }
 
-    /// <summary>Does the work, and if there is no room for it, once more with the ballast's.</summary>
+    /// <summary>Runs the work. On ENOSPC, releases the reserved space and retries once.</summary>
     public void Spend(Action work)
     {
         try

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The folder of a disk's packs: which there are, and their bytes. Safe for concurrent use.</summary>
+/// <summary>Lists, creates, reads and removes the pack files of a disk. Thread-safe.</summary>
 internal sealed class PackFiles(FolderDisk disk)
 {
     public const string FolderName = ".eospacks";
@@ -19,13 +19,13 @@ internal sealed class PackFiles(FolderDisk disk)
     private readonly Lock _lock = new();
     private readonly SortedList<uint, ulong> _tags = [];
 
-    /// <summary>Packs with another one's number, which is reused if a pack and the index were lost.</summary>
+    /// <summary>Packs that share a number with another. Numbers are reused if a pack and the index were lost.</summary>
     private readonly List<PackName> _duplicates = [];
     private readonly OrderedDictionary<uint, IVolumeFile> _open = [];
 
     public string Folder { get; } = Path.Combine(disk.Root, FolderName);
 
-    /// <summary>In the order in which they were written.</summary>
+    /// <summary>All packs, in the order in which they were written.</summary>
     public List<PackName> All
     {
         get
@@ -63,7 +63,7 @@ internal sealed class PackFiles(FolderDisk disk)
             return _tags.TryGetValue(number, out var tag) ? new PackName(number, tag) : null;
     }
 
-    /// <summary>Reads the names again.</summary>
+    /// <summary>Reloads the list of packs from the disk.</summary>
     public void Load()
     {
         var names = Volume.Exists(Folder) ? Volume.List(Folder).Select(entry => PackName.Parse(entry.Name)) : [];
@@ -79,7 +79,7 @@ internal sealed class PackFiles(FolderDisk disk)
         }
     }
 
-    /// <summary>Gives each duplicate a new number. No mark names its items then, so they are unsettled.</summary>
+    /// <summary>Renumbers duplicate packs. Their items become unsettled, as no marker refers to them.</summary>
     public void RenumberDuplicates()
     {
         lock (_lock)
@@ -94,7 +94,7 @@ internal sealed class PackFiles(FolderDisk disk)
         }
     }
 
-    /// <summary>An empty pack, whose name is on stable storage.</summary>
+    /// <summary>Durably creates an empty pack.</summary>
     public (PackName Name, IVolumeFile File) Create(uint number)
     {
         disk.CheckLabel();
@@ -116,7 +116,7 @@ internal sealed class PackFiles(FolderDisk disk)
         }
     }
 
-    /// <summary>It is gone for good when this returns.</summary>
+    /// <summary>Durably deletes a pack.</summary>
     public void Remove(PackName pack)
     {
         Volume.Remove(PathOf(pack));
@@ -130,7 +130,7 @@ internal sealed class PackFiles(FolderDisk disk)
         }
     }
 
-    /// <summary>How many bytes there are from the offset on; none if the pack is gone.</summary>
+    /// <summary>Reads from a pack. Returns the number of bytes read, or 0 if the pack was removed.</summary>
     public int Read(uint pack, Span<byte> into, long offset)
     {
         while (true)
@@ -141,12 +141,12 @@ internal sealed class PackFiles(FolderDisk disk)
             }
             catch (ObjectDisposedException)
             {
-                // another reader has closed it to open his own
+                // Another reader evicted the handle from the cache, so open it again.
             }
         }
     }
 
-    /// <summary>Reads so many bytes of an item's frame. Null: its head is damaged, or it is another file's.</summary>
+    /// <summary>Reads the start of an item's frame. Returns null for a corrupt header or another file.</summary>
     public PackedItem? ReadItem(FileId file, ItemPlace place, int length)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(length);
@@ -158,13 +158,13 @@ internal sealed class PackFiles(FolderDisk disk)
         return null;
     }
 
-    /// <summary>All frames with an intact head from the offset on. The bytes of each last until the next.</summary>
+    /// <summary>Yields the frames with intact headers. Each frame's data is valid only until the next.</summary>
     public IEnumerable<(PackFrame Frame, ItemPlace Place)> Scan(PackName pack, long offset)
     {
         if (!Volume.Exists(PathOf(pack)))
         {
             disk.CheckLabel(Errno.TryAgain);
-            yield break; // its removal has failed halfway
+            yield break; // The pack's removal failed halfway.
         }
         using var file = Volume.Open(PathOf(pack), FileMode.Open, FileAccess.Read);
         var tag = new byte[sizeof(ulong)];
@@ -193,7 +193,7 @@ internal sealed class PackFiles(FolderDisk disk)
         return file.Length;
     }
 
-    /// <summary>Closes what readers have left open.</summary>
+    /// <summary>Closes the cached read handles.</summary>
     public void Close()
     {
         lock (_lock)
@@ -212,7 +212,7 @@ internal sealed class PackFiles(FolderDisk disk)
         return done;
     }
 
-    /// <summary>A few unreadable pages count as zeros, and so as damage. More are a failure of the disk.</summary>
+    /// <summary>Reads a range, zero-filling a few unreadable pages as corrupt data. Throws if more fail.</summary>
     private static int FillAround(IVolumeFile file, Span<byte> into, long offset)
     {
         if (TryFill(file, into, offset, tries: 1) is { } read)
@@ -242,7 +242,7 @@ internal sealed class PackFiles(FolderDisk disk)
             }
             catch (IOException failure) when (DiskFault.From(failure).Why == Errno.InputOutput)
             {
-                // it may pass
+                // The error may be transient.
             }
         }
         return null;

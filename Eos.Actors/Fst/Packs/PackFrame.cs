@@ -4,34 +4,34 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Append only.</summary>
+/// <summary>The type of a pack frame. New values may only be appended.</summary>
 internal enum FrameKind : byte
 {
-    /// <summary>The record and the bytes of an upload. They wait to be kept or dropped.</summary>
+    /// <summary>The record and data of an upload, pending a keep or drop marker.</summary>
     Item = 1,
 
-    /// <summary>The same from a pack that is compacted. It waits to be kept or dropped too.</summary>
+    /// <summary>An item copied by a compaction, also pending a keep or drop marker.</summary>
     Copy = 2,
 
-    /// <summary>The item at a place is the file's replica. The place of one that it replaces follows.</summary>
+    /// <summary>Marks an item as the file's replica, optionally naming the item that it replaces.</summary>
     Keep = 3,
 
-    /// <summary>The item at a place counts no more.</summary>
+    /// <summary>Marks the item at a location as deleted.</summary>
     Drop = 4,
 }
 
-/// <summary>What a pack consists of: an item, or a mark that says what has become of one.</summary>
+/// <summary>One entry of a pack: an item, or a marker that keeps or drops an item.</summary>
 /// <remarks>
-/// A frame is a lead of 28 bytes, the head, and the bytes. The lead has the pack's tag (8 bytes), the version (1), the
-/// kind (1), the lengths of head (2) and bytes (4), the file (8), and a crc32c of the frame's offset, all that and the
-/// head (4). Numbers have their lowest byte first. The record has the checksum of the bytes.
+/// A frame has a 28-byte prefix, a header and data. The prefix holds the pack's tag (8 bytes), the version (1), the
+/// kind (1), the lengths of the header (2) and data (4), the file id (8), and a CRC32C (4) of the frame's offset, these
+/// fields and the header. Integers are little-endian. The data's checksum is in the record.
 /// </remarks>
-/// <param name="Head">Of an item its record; of a mark the place of the item.</param>
+/// <param name="Head">The header: an item's record, or the item location that a marker refers to.</param>
 internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadOnlyMemory<byte> Bytes)
 {
     public const int LeadBytes = 28;
 
-    /// <summary>An item is one block.</summary>
+    /// <summary>The max data size of an item: one block.</summary>
     public const int MaxBytes = BlockTable.UsualBlockSize;
 
     public const int MaxLength = LeadBytes + ushort.MaxValue + MaxBytes;
@@ -40,17 +40,17 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
     private const byte CarriedBit = 0x80;
     private const int SumAt = LeadBytes - sizeof(uint);
 
-    /// <summary>A mark from a pack that was compacted, whose item lies in another one.</summary>
+    /// <summary>Whether this marker was carried over from a compacted pack, for an item in another pack.</summary>
     public bool IsCarried { get; init; }
 
     public bool IsMark => Kind is FrameKind.Keep or FrameKind.Drop;
 
     public int Length => LeadBytes + Head.Length + Bytes.Length;
 
-    /// <summary>Of a mark.</summary>
+    /// <summary>The location of the item that this marker refers to.</summary>
     public ItemPlace Target => ItemPlace.Read(Head);
 
-    /// <summary>Of a mark: the item that counts no more. Two marks could be parted by a power cut.</summary>
+    /// <summary>The item that this marker drops. Keep markers include it to be atomic on power loss.</summary>
     public ItemPlace? Dropped =>
         Kind == FrameKind.Drop ? Target
         : Head.Length > ItemPlace.Bytes ? ItemPlace.Read(Head.AsSpan(ItemPlace.Bytes))
@@ -76,8 +76,8 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
         Bytes.Span.CopyTo(into[(LeadBytes + Head.Length)..]);
     }
 
-    /// <summary>Null: no frame was written at this offset, or its lead or head is damaged.</summary>
-    /// <param name="from">Its bytes are shorter than they were if this ends early.</param>
+    /// <summary>Parses a frame. Returns null if there is none, or its prefix or header is corrupt.</summary>
+    /// <param name="from">The bytes to parse. If they end early, the frame's data is truncated.</param>
     public static PackFrame? Read(ReadOnlyMemory<byte> from, long offset)
     {
         var lead = from.Span;
@@ -107,13 +107,13 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
     }
 }
 
-/// <summary>Where an item lies.</summary>
-/// <param name="Size">Of its bytes.</param>
+/// <summary>The location of an item in a pack.</summary>
+/// <param name="Size">The size of the item's data, in bytes.</param>
 internal readonly record struct ItemPlace(uint Pack, int Offset, int HeadLength, int Size)
 {
     public const int Bytes = 14;
 
-    /// <summary>Of its frame.</summary>
+    /// <summary>The length of the item's frame, in bytes.</summary>
     public int Length => PackFrame.LeadBytes + HeadLength + Size;
 
     public bool HasLengthsOf(ItemPlace other) => HeadLength == other.HeadLength && Size == other.Size;
@@ -139,15 +139,13 @@ internal readonly record struct ItemPlace(uint Pack, int Offset, int HeadLength,
     }
 }
 
-/// <summary>The name of a pack's file.</summary>
-/// <param name="Tag">
-/// Random. Each frame begins with it, so that frames are found behind damage, and no user's bytes pass for one.
-/// </param>
+/// <summary>The file name of a pack.</summary>
+/// <param name="Tag">A random frame prefix, to find frames after corruption and never in user data.</param>
 internal readonly record struct PackName(uint Number, ulong Tag)
 {
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Number:x8}.{Tag:x16}");
 
-    /// <summary>Null: it is another file.</summary>
+    /// <summary>Returns null if the name is not that of a pack.</summary>
     public static PackName? Parse(string name) =>
         name.Split('.') is [{ Length: 8 } first, { Length: 16 } second]
         && uint.TryParse(first, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number)

@@ -4,10 +4,10 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// What the frames of a disk come to: where each file's item lies, and how much of each pack lives. Not thread-safe.
+/// Tracks the location of each file's item and the live bytes of each pack on a disk. Not thread-safe.
 /// </summary>
-/// <remarks>Its file has all that up to a position; later changes are in memory, and in the packs.</remarks>
-/// <param name="allowsChecksums">Whether the instance has the format for them.</param>
+/// <remarks>The index file is current up to a position; later changes are only in memory and in the packs.</remarks>
+/// <param name="allowsChecksums">Returns whether the instance's format allows row checksums.</param>
 internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsChecksums) : IDisposable
 {
     private readonly PackIndexFile _file = new(volume, path);
@@ -19,23 +19,23 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     private readonly SortedSet<uint> _sparse = [];
     private long _items;
 
-    /// <summary>All frames before it are applied.</summary>
+    /// <summary>The position up to which frames have been applied.</summary>
     public PackPosition Position { get; private set; }
 
-    /// <summary>The position that the file has.</summary>
+    /// <summary>The position up to which the index file is current.</summary>
     public PackPosition Stored { get; private set; }
 
-    /// <summary>Rows that the file lacks.</summary>
+    /// <summary>The number of changed rows not yet written to the index file.</summary>
     public int Changes => _changed.Count + _changedUses.Count;
 
-    /// <summary>Bytes of all packs that do not live.</summary>
+    /// <summary>The total bytes of deleted or obsolete data in all packs.</summary>
     public long DeadBytes { get; private set; }
 
     public bool HasUnsettled => _unsettled.Count > 0;
 
     public IEnumerable<UnsettledItem> Unsettled => _unsettled.Values.SelectMany(items => items);
 
-    /// <summary>Packs of which less than half lives, oldest first.</summary>
+    /// <summary>The packs that are less than half live data, oldest first.</summary>
     public IEnumerable<uint> Sparse => _sparse;
 
     public IEnumerable<uint> Packs => _uses.Keys;
@@ -57,18 +57,18 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         _changedUses.Clear();
     }
 
-    /// <summary>Kept items, without those whose packs are gone.</summary>
+    /// <summary>Returns the number of committed items, excluding those whose packs are missing.</summary>
     public ulong CountKept() => (ulong)Math.Max(0, _items - Unsettled.Count());
 
     public PackUse UseOf(uint pack) => _uses.GetValueOrDefault(pack);
 
-    /// <summary>Of the file's kept item.</summary>
+    /// <summary>Returns the location of the file's committed item, or null.</summary>
     public ItemPlace? Find(FileId file) =>
         _changed.TryGetValue(file, out var place) ? place : PlaceIn(_file.Find((long)file.Value));
 
     public ImmutableArray<UnsettledItem> UnsettledOf(FileId file) => _unsettled.GetValueOrDefault(file, []);
 
-    /// <summary>The first kept items of files with higher numbers, in order. None: there are no more.</summary>
+    /// <summary>Returns the next page of committed items with higher file ids, in order. Empty at the end.</summary>
     public List<(FileId File, ItemPlace Place)> List(FileId after)
     {
         while (true)
@@ -87,26 +87,26 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         }
     }
 
-    /// <summary>Verifies and returns the next rows. None: all are verified, and the next call starts again.</summary>
+    /// <summary>Verifies and returns the next rows. Returns none at the end; the next call then starts over.</summary>
     public List<(FileId File, ItemPlace Place)> ScrubNextPage()
     {
         if (_digest.Cursor == default)
-            _file.Dispose(); // SQLite would answer from its cache
+            _file.Dispose(); // Reopen the file, or SQLite would read from its cache.
         var page = List(_digest.Cursor);
         page.ForEach(row => _digest.AddScrubbed(row.File, row.Place));
         if (page.Count > 0)
             return page;
 
         if (!IsFullyChecksummed)
-            _changedUses.UnionWith(_uses.Keys); // so that the digest is stored
+            _changedUses.UnionWith(_uses.Keys); // Ensures that the digest is stored.
         _digest.EndScrub();
         return page;
     }
 
-    /// <summary>The next store writes the file's row again.</summary>
+    /// <summary>Marks the file's row to be rewritten when the index is next stored.</summary>
     public void Rewrite(FileId file) => _changed[file] = Find(file);
 
-    /// <summary>An item is on stable storage.</summary>
+    /// <summary>Adds a durable item as unsettled.</summary>
     public void Add(UnsettledItem item)
     {
         if (UnsettledOf(item.File).Any(other => other.Place == item.Place))
@@ -115,7 +115,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         Count(item.Place, 1);
     }
 
-    /// <summary>Changes nothing if it fails.</summary>
+    /// <summary>Makes the item the file's replica. Changes nothing if it throws.</summary>
     public void Keep(FileId file, ItemPlace place)
     {
         var earlier = Find(file);
@@ -127,7 +127,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         _digest.Change(file, earlier, place);
     }
 
-    /// <summary>Changes nothing if it fails, or if the item does not count.</summary>
+    /// <summary>Removes an item. Changes nothing if it throws, or if the item is not live.</summary>
     public void Drop(FileId file, ItemPlace place)
     {
         if (!Settle(file, place))
@@ -140,15 +140,15 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         Count(place, -1);
     }
 
-    /// <summary>All frames of a pack up to there are applied.</summary>
-    /// <param name="frames">The new ones.</param>
+    /// <summary>Records that a pack's frames up to <c>end</c> have been applied.</summary>
+    /// <param name="frames">The counts of the new frames.</param>
     public void Advance(PackName pack, long end, FrameCounts frames)
     {
         Extend(pack, end, frames);
         Position = new PackPosition(pack.Number, end);
     }
 
-    /// <summary>The pack may have these frames too. Alone, this notes a batch whose write has failed.</summary>
+    /// <summary>Adds frames to a pack's totals without advancing the position, as after a failed write.</summary>
     public void Extend(PackName pack, long end, FrameCounts frames)
     {
         var use = UseOf(pack.Number);
@@ -164,14 +164,14 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         );
     }
 
-    /// <summary>The pack is one of the disk's, also if none of its frames is known.</summary>
+    /// <summary>Registers a pack, even if none of its frames is known.</summary>
     public void Know(uint pack)
     {
         if (!_uses.ContainsKey(pack))
             Set(pack, default);
     }
 
-    /// <summary>These packs are gone.</summary>
+    /// <summary>Removes the packs that no longer exist from the index.</summary>
     public void Forget(Func<uint, bool> isGone)
     {
         foreach (var pack in _uses.Keys.Where(isGone).ToList())
@@ -182,7 +182,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         }
     }
 
-    /// <summary>Writes all changes to the file. The packs must have all marks that were applied.</summary>
+    /// <summary>Writes all changes to the index file. All applied markers must already be in the packs.</summary>
     public void Store()
     {
         var withChecksums = _file.HasChecksums || allowsChecksums();
@@ -212,13 +212,13 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
             _ => throw IRowFile.Damage("a row of the index of packs is damaged"),
         };
 
-    /// <summary>Null: the pack is gone. Before format 5 the row has no tag and no count of frames.</summary>
+    /// <summary>Encodes a pack's row, or returns null if removed. Tag and frame count need format 5.</summary>
     private byte[]? RowOf(uint pack, bool isFormat5) =>
         _uses.TryGetValue(pack, out var use)
             ? PackRows.Use.Encode(isFormat5 ? use : use with { Tag = 0, Frames = 0 })
             : null;
 
-    /// <summary>False: the item does not wait.</summary>
+    /// <summary>Removes an item from the unsettled items. Returns false if it was not among them.</summary>
     private bool Settle(FileId file, ItemPlace place)
     {
         var items = UnsettledOf(file);
@@ -233,7 +233,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     private void Count(ItemPlace place, int items)
     {
         if (items < 0 && !_uses.ContainsKey(place.Pack))
-            return; // somebody has removed its pack
+            return; // The pack was removed externally.
         var use = UseOf(place.Pack);
         Set(place.Pack, use with { Items = use.Items + items, Living = use.Living + (items * place.Length) });
     }
@@ -251,29 +251,29 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     }
 }
 
-/// <summary>An item that is complete, and neither kept nor dropped.</summary>
+/// <summary>An item that is complete, but has no keep or drop marker yet.</summary>
 internal sealed record UnsettledItem(FileId File, OpenId Open, ItemPlace Place);
 
-/// <param name="Items">Those that are kept or unsettled.</param>
-/// <param name="Living">Bytes that a compaction would copy.</param>
+/// <param name="Items">The number of committed or unsettled items in the pack.</param>
+/// <param name="Living">The number of bytes that a compaction would copy.</param>
 internal readonly record struct PackUse(int Items, long Living, long Length)
 {
-    /// <summary>That of the pack's name; 0: neither it nor <see cref="Frames"/> is known.</summary>
+    /// <summary>The tag in the pack's name, or 0 if the tag and <see cref="Frames"/> are unknown.</summary>
     public ulong Tag { get; init; }
 
-    /// <summary>Items and copies that were ever seen in the pack, dead or not.</summary>
+    /// <summary>The number of items and copies ever seen in the pack, including deleted ones.</summary>
     public int Frames { get; init; }
 
     public long Dead => Length - Living;
 
-    /// <summary>False: the pack has something that the index has never seen, and so can't call dead.</summary>
+    /// <summary>Checks whether the index has seen the whole pack. Unseen data must not be treated as deleted.</summary>
     public bool Covers(PackName pack, long length, int frames) =>
         length <= Length && (Tag == 0 || (Tag == pack.Tag && frames <= Frames));
 }
 
-/// <summary>What the index counts of some frames.</summary>
-/// <param name="Items">Items and copies.</param>
-/// <param name="CarriedBytes">Of carried marks. They count as living: copying them frees nothing.</param>
+/// <summary>The counts that the index keeps for a set of frames.</summary>
+/// <param name="Items">The number of items and copies.</param>
+/// <param name="CarriedBytes">The size of carried-over markers. They count as live, as compaction frees none.</param>
 internal readonly record struct FrameCounts(int Items, long CarriedBytes)
 {
     public static FrameCounts Of(IEnumerable<PackFrame> frames) =>

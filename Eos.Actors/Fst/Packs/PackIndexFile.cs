@@ -5,12 +5,12 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The rows of a <see cref="PackIndex"/>. From format 5 on, each ends with a crc32c of its key and value, and a row
-/// that fails it is a <see cref="DiskFault.IsDamage"/>. Not thread-safe.
+/// Stores the rows of a <see cref="PackIndex"/>. From format 5 on, each row ends with a CRC32C of its key and value,
+/// and a mismatch throws a fault with <see cref="DiskFault.IsDamage"/> set. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A file has its id as key, and a pack its negative number. The key of the summary says whether the index has
-/// checksums. Rows of files from before that keep their shorter form until <see cref="PackScrub"/> rewrites them.
+/// A file's key is its id, and a pack's key is its negated number. The summary's key shows whether the index has
+/// checksums. Older file rows have no checksum until <see cref="PackScrub"/> rewrites them.
 /// </remarks>
 internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
     private IRowFile? _rows;
     private bool _exists;
 
-    /// <summary>No row has a greater key. New files have, so their lookups need no query. Null: not known.</summary>
+    /// <summary>The highest key, or null if unknown. New files have higher ids, and so need no query.</summary>
     private long? _lastKey;
 
     public bool HasChecksums { get; private set; }
@@ -30,7 +30,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
     public static uint ChecksumOf(long key, ReadOnlySpan<byte> value) =>
         ~Castagnoli.Update(BitOperations.Crc32C(Castagnoli.Start, unchecked((ulong)key)), value);
 
-    /// <summary>Returns the summary; null: nothing is stored yet.</summary>
+    /// <summary>Opens the index file. Returns its summary, or null if nothing is stored yet.</summary>
     public byte[]? Open()
     {
         _exists = volume.Exists(path);
@@ -57,14 +57,14 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
         return null;
     }
 
-    /// <summary>The first rows between two keys, in order.</summary>
+    /// <summary>Returns the first page of rows between two keys, in order.</summary>
     public List<(long Key, byte[] Value)> Read(long after, long before) =>
         (Use(rows => rows.Read(after, before, RowsAtOnce)) ?? []).ConvertAll(row =>
             row.Key > after ? (row.Key, Verified(row.Key, row.Value)) : throw OutOfOrder()
         );
 
-    /// <summary>Changes all rows or none. A value of null removes its row.</summary>
-    /// <param name="withChecksums">The first time, the rows of all packs must be among the changes.</param>
+    /// <summary>Writes the changes atomically. A null value removes its row.</summary>
+    /// <param name="withChecksums">When first true, the changes must include the rows of all packs.</param>
     public void Write(byte[] summary, IEnumerable<(long Key, byte[]? Value)> changes, bool withChecksums)
     {
         List<(long Key, byte[]? Value)> rows = withChecksums
@@ -86,7 +86,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
         HasChecksums = withChecksums;
     }
 
-    /// <summary>The next use opens the file again, and reads from the disk.</summary>
+    /// <summary>Closes the file. The next use reopens it and reads from the disk.</summary>
     public void Dispose()
     {
         _rows?.Dispose();
@@ -119,7 +119,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
             : throw IRowFile.Damage("a row of the index of packs fails its checksum");
     }
 
-    /// <summary>A search that misses a row because of a damaged key ends next to that key.</summary>
+    /// <summary>Verifies the rows around a missing key: a search misled by a corrupt key ends beside it.</summary>
     private void VerifyGap(long key)
     {
         var neighbours = Use(rows => rows.ReadNeighbours(key))!;
@@ -129,7 +129,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
             _lastKey = below;
     }
 
-    /// <summary>Null: there is no file yet. After a failure it is opened again.</summary>
+    /// <summary>Runs an operation on the file, or returns null if there is none. A failure closes the file.</summary>
     private T? Use<T>(Func<IRowFile, T?> use)
         where T : class
     {

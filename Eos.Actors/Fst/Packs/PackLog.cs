@@ -3,11 +3,11 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The frames of a disk with their index. All frames that wait share one write and one sync. Safe for concurrent use.
+/// Appends frames to a disk's packs and maintains their index. Queued frames share one write and one sync. Thread-safe.
 /// </summary>
 /// <remarks>
-/// An item counts when it is stored. A mark counts at once, and is written with the next batch. Nothing is open before
-/// the first use and after <see cref="Rest"/>, so that an idle disk can be unmounted.
+/// An item takes effect once it is stored. A marker takes effect at once, and is written with the next batch. No file
+/// is open before the first use or after <see cref="Rest"/>, so that an idle disk can be unmounted.
 /// </remarks>
 internal sealed class PackLog
 {
@@ -17,14 +17,14 @@ internal sealed class PackLog
     private readonly PackRecovery _recovery;
     private readonly PackBallast _ballast;
 
-    /// <summary>Held while a batch is written. It is taken before <see cref="_state"/>.</summary>
+    /// <summary>Held while a batch is written. Must be acquired before <see cref="_state"/>.</summary>
     private readonly Lock _writing = new();
 
     private readonly Lock _state = new();
     private readonly List<PackFrame> _marks = [];
     private readonly Queue<Waiting> _items = [];
 
-    /// <summary>Files with a mark to drop that is not stored.</summary>
+    /// <summary>The files that have an unwritten drop marker.</summary>
     private readonly HashSet<FileId> _dropping = [];
     private PackIndex? _index;
     private volatile string? _indexDamage;
@@ -47,23 +47,23 @@ internal sealed class PackLog
     /// <inheritdoc cref="PackWriter.HasRoom"/>
     public bool HasRoom => _writer.HasRoom;
 
-    /// <summary>Nothing is open, and nothing is due.</summary>
+    /// <summary>Whether all files are closed and no work is pending.</summary>
     public bool IsAtRest => Volatile.Read(ref _index) is null;
 
-    /// <summary>Bytes of packs that no file has, as of the last batch.</summary>
+    /// <summary>The bytes of deleted or obsolete data in the packs, as of the last batch.</summary>
     public long DeadBytes { get; private set; }
 
-    /// <summary>Grows whenever the index is used.</summary>
+    /// <summary>A counter that increases with each use of the index.</summary>
     public long Uses { get; private set; }
 
-    /// <summary>The kept items. It wakes no disk that rests.</summary>
+    /// <summary>Returns the number of committed items, without reopening an idle disk.</summary>
     public ulong CountKept()
     {
         lock (_state)
             return _index?.CountKept() ?? _keptAtRest;
     }
 
-    /// <summary>Gives the index to one caller at a time. Only he may call <see cref="Keep"/> and the like.</summary>
+    /// <summary>Runs a callback with exclusive index access, which calls like <see cref="Keep"/> need.</summary>
     public T Use<T>(Func<PackIndex, T> use)
     {
         lock (_state)
@@ -87,15 +87,14 @@ internal sealed class PackLog
         }
     }
 
-    /// <summary>EAGAIN until <see cref="Open"/> if the index is damaged.</summary>
-    /// <param name="why">Instead of EAGAIN.</param>
+    /// <summary>Throws <c>why</c> if the index is corrupt, until <see cref="Open"/> rebuilds it.</summary>
     public void CheckIndex(Errno why = Errno.TryAgain)
     {
         if (_indexDamage is { } damage)
             throw new DiskFault(why, $"the index of packs will be made anew: {damage}");
     }
 
-    /// <summary>Reads the index, or makes it again from all packs. That takes long: it is for a boot.</summary>
+    /// <summary>Loads the index, or rebuilds it from all packs. This can be slow, so it is meant for boot.</summary>
     public void Open()
     {
         lock (_writing)
@@ -107,7 +106,7 @@ internal sealed class PackLog
                 }
                 catch (DiskFault) when (_indexDamage is not null && !_isOver)
                 {
-                    _writer.End(); // a pack that was put back may get a higher number than its own
+                    _writer.End(); // A restored pack may be renumbered to come after the current one.
                     Load(fromScratch: true);
                     _indexDamage = null;
                 }
@@ -121,8 +120,8 @@ internal sealed class PackLog
             return 0;
         });
 
-    /// <summary>The item at the place is the file's from now on, instead of any other.</summary>
-    /// <returns>The place of that other one.</returns>
+    /// <summary>Makes the item at the given location the file's replica.</summary>
+    /// <returns>The location of the item that it replaces, if any.</returns>
     public ItemPlace? Keep(PackIndex index, FileId file, ItemPlace place)
     {
         var earlier = index.Find(file);
@@ -137,10 +136,10 @@ internal sealed class PackLog
         Note(PackFrame.ToDrop(file, place));
     }
 
-    /// <summary>A mark of a pack that is compacted is written again.</summary>
+    /// <summary>Queues a marker from a pack that is being compacted to be written again.</summary>
     public void Carry(PackFrame mark) => _marks.Add(mark with { IsCarried = true });
 
-    /// <summary>Ends when the item is on stable storage, and unsettled.</summary>
+    /// <summary>Appends an item. Completes when the item is durable and indexed as unsettled.</summary>
     public Task AppendAsync(PackFrame item, OpenId open)
     {
         var waiting = new Waiting(item, open);
@@ -156,8 +155,8 @@ internal sealed class PackLog
         return waiting.Done.Task;
     }
 
-    /// <summary>The same on the caller's thread.</summary>
-    /// <param name="open">Null: they are copies.</param>
+    /// <summary>Appends items on the caller's thread, and returns their locations.</summary>
+    /// <param name="open">The items' open, or null for copies made by a compaction.</param>
     public ItemPlace[] Append(IEnumerable<PackFrame> items, OpenId? open)
     {
         var all = items.Select(item => new Waiting(item, open)).ToList();
@@ -170,7 +169,7 @@ internal sealed class PackLog
         ];
     }
 
-    /// <summary>All marks so far are on stable storage when it returns.</summary>
+    /// <summary>Writes all pending markers to stable storage.</summary>
     public void Sync()
     {
         lock (_writing)
@@ -178,14 +177,14 @@ internal sealed class PackLog
                 throw failure;
     }
 
-    /// <summary>The same, if an item of one of these files was dropped since.</summary>
+    /// <summary>Writes the pending markers if any of them drops an item of these files.</summary>
     public void SyncDrops(IEnumerable<FileId> files)
     {
         if (Use(_ => _dropping.Count > 0 && files.Any(_dropping.Contains)))
             Sync();
     }
 
-    /// <summary>A start reads no frame that is written by now.</summary>
+    /// <summary>Stores the index, so that the next start need not replay the frames written so far.</summary>
     public void StoreIndex()
     {
         lock (_writing)
@@ -208,7 +207,7 @@ internal sealed class PackLog
                 _ballast.Hold();
     }
 
-    /// <summary>Whether a pack takes nothing more. The newest one is ended if that is asked for.</summary>
+    /// <summary>Checks whether a pack is closed to appends. If <c>ends</c> is true, closes it first.</summary>
     public bool IsClosed(uint pack, bool ends)
     {
         lock (_writing)
@@ -219,7 +218,7 @@ internal sealed class PackLog
         }
     }
 
-    /// <summary>Stores the index, and closes all files unless an item waits.</summary>
+    /// <summary>Stores the index and closes all files, unless an item is queued.</summary>
     public void Rest()
     {
         lock (_writing)
@@ -232,8 +231,8 @@ internal sealed class PackLog
             }
     }
 
-    /// <summary>Forgets all that is not stored: the disk is away, or is another one.</summary>
-    /// <param name="isForGood">Every later use fails.</param>
+    /// <summary>Discards all unsaved state, because the disk is offline or was replaced.</summary>
+    /// <param name="isForGood">Whether all later uses fail.</param>
     public void Reset(bool isForGood)
     {
         lock (_writing)
@@ -260,7 +259,7 @@ internal sealed class PackLog
         _index = null;
     }
 
-    /// <summary>Marks that wait outlast an index that is made again.</summary>
+    /// <summary>Loads or rebuilds the index, and reapplies the pending markers.</summary>
     private PackIndex Load(bool fromScratch)
     {
         var index = _recovery.Load(fromScratch, _marks);
@@ -276,8 +275,8 @@ internal sealed class PackLog
     }
 
     /// <summary>
-    /// A lone upload is written by its own thread. Among others the batch queues up behind the work that is ready,
-    /// and so takes the items that come of it. It never waits for more.
+    /// Writes batches until the queue is empty. A single upload is written on its own thread. Under load, the loop
+    /// yields first, so that ready work can add its items to the batch. It never waits for more.
     /// </summary>
     private async Task DrainAsync(bool isCrowded)
     {
@@ -292,7 +291,7 @@ internal sealed class PackLog
         }
     }
 
-    /// <summary>Writes all marks and the first items. Returns why the marks still wait; items are told.</summary>
+    /// <summary>Writes all markers and the next items. Returns the error if the markers are unwritten.</summary>
     private DiskFault? WriteBatch()
     {
         lock (_writing)
@@ -317,7 +316,7 @@ internal sealed class PackLog
             var items = new List<Waiting>();
             for (var length = 0L; length < _limits.BatchBytes && _items.TryPeek(out var next); length += next.Length)
             {
-                // copies may use the headroom, uploads may not
+                // Do not mix kinds: compaction copies may use the headroom, but uploads may not.
                 if (items.Count > 0 && next.Frame.Kind != items[0].Frame.Kind)
                     break;
                 items.Add(_items.Dequeue());
@@ -326,7 +325,7 @@ internal sealed class PackLog
         }
     }
 
-    /// <param name="marks">The first of those that wait.</param>
+    /// <param name="marks">A prefix of the pending markers.</param>
     private DiskFault? TryWrite(List<PackFrame> marks, List<Waiting> items)
     {
         List<PackFrame> frames = [.. marks, .. items.Select(item => item.Frame)];
@@ -350,7 +349,7 @@ internal sealed class PackLog
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            // the batch may be on the disk all the same
+            // The batch may have reached the disk despite the error.
             lock (_state)
             {
                 foreach (var (item, place) in items.Zip(places))

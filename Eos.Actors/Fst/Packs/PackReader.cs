@@ -2,16 +2,16 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Finds and reads the items of a disk. An item with a damaged head is not found.</summary>
+/// <summary>Finds and reads the items of a disk. An item with a corrupt header counts as missing.</summary>
 internal sealed class PackReader(PackLog log)
 {
-    /// <summary>The file's kept item.</summary>
+    /// <summary>Opens the file's committed item, or returns null.</summary>
     public PackedItem? Open(FileId file) => Follow(file, place => Read(file, place, place.Length));
 
-    /// <summary>The item of that open, kept or unsettled.</summary>
+    /// <summary>Opens the committed or unsettled item of the given open, or returns null.</summary>
     public PackedItem? Open(FileId file, OpenId open)
     {
-        var unsettled = FindUnsettled(file, open); // first: it may be kept meanwhile
+        var unsettled = FindUnsettled(file, open); // Check this first, as the item may be committed meanwhile.
         var kept = Open(file);
         if (kept?.Record.Open == open)
             return kept;
@@ -24,7 +24,7 @@ internal sealed class PackReader(PackLog log)
     public UnsettledItem? FindUnsettled(FileId file, OpenId open) =>
         log.Use(index => index.UnsettledOf(file)).FirstOrDefault(item => item.Open == open);
 
-    /// <summary>Of the file's kept item.</summary>
+    /// <summary>Returns the record of the file's committed item, or null.</summary>
     public ReplicaRecord? FindRecord(FileId file) => Follow(file, place => ReadRecord(file, place));
 
     public ReplicaRecord? ReadRecord(FileId file, ItemPlace place)
@@ -33,7 +33,7 @@ internal sealed class PackReader(PackLog log)
         return item?.Record;
     }
 
-    /// <summary>The bytes of the file's kept item, whatever its head says.</summary>
+    /// <summary>Returns the raw data of the file's committed item, ignoring its header.</summary>
     public byte[]? FindBare(FileId file) => Follow(file, place =>
         {
             var bytes = new byte[place.Size];
@@ -41,7 +41,7 @@ internal sealed class PackReader(PackLog log)
             return read == place.Size ? bytes : null;
         });
 
-    /// <summary>The records of all kept items of files with higher numbers, in order. Lazy.</summary>
+    /// <summary>Lazily lists the records of the committed items with higher file ids, in order.</summary>
     public IEnumerable<ReplicaRecord> ListKept(FileId after)
     {
         while (DiskFault.Guard(() => log.Use(index => index.List(after))) is [.., var last] page)
@@ -61,7 +61,7 @@ internal sealed class PackReader(PackLog log)
                 .OrderBy(record => record.File.Value),
         ];
 
-    /// <summary>A compaction may move the item between the look and the read.</summary>
+    /// <summary>Looks up and reads an item, retrying if a compaction moves it in between.</summary>
     private T? Follow<T>(FileId file, Func<ItemPlace, T?> read)
         where T : class
     {

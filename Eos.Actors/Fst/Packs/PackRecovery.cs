@@ -2,21 +2,21 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Brings a disk's index up to its packs. Without its file, or with a damaged one, all are read.</summary>
+/// <summary>Updates a disk's index by replaying its packs: all of them if the index is missing or corrupt.</summary>
 /// <remarks>
-/// An intact item is dead only if a mark drops it, or an intact copy of it is kept. In any doubt it is unsettled: it
-/// stays readable, and the sweep asks its directory.
+/// An intact item counts as deleted only if a marker drops it or an intact copy of it is committed. In any doubtful
+/// case it is unsettled: it stays readable, and the sweep queries its directory.
 /// </remarks>
 internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> allowsChecksums)
 {
-    /// <summary>Bounds the memory of reading a whole disk.</summary>
+    /// <summary>The number of changes at which the index is stored, to bound the memory of a full replay.</summary>
     private const int MaxChanges = 100_000;
 
     private string IndexPath => Path.Combine(files.Folder, "index");
 
-    /// <summary>A <see cref="DiskFault.IsDamage"/> says that the index must be made again.</summary>
-    /// <param name="fromScratch">Its file is known to be of no use.</param>
-    /// <param name="waiting">Marks that count, and are not written yet.</param>
+    /// <summary>Loads the index. A <see cref="DiskFault.IsDamage"/> fault means it must be rebuilt.</summary>
+    /// <param name="fromScratch">Whether to delete the index file and rebuild it.</param>
+    /// <param name="waiting">The markers that are in effect but not yet written.</param>
     public PackIndex Load(bool fromScratch, IEnumerable<PackFrame> waiting)
     {
         disk.CheckLabel(Errno.TryAgain);
@@ -52,7 +52,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         }
     }
 
-    /// <summary>After a pack or an index was put back, a replay from the position may skip unknown frames.</summary>
+    /// <summary>Throws if a replay would skip unindexed frames, as after restoring a pack or an index.</summary>
     private void CheckCoverage(PackIndex index)
     {
         if (files.HasDuplicates)
@@ -72,7 +72,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         var from = pack.Number == index.Position.Pack ? index.Position.Offset : 0;
         if (files.LengthOf(pack) <= from)
             return;
-        disk.Volume.Forget(files.PathOf(pack)); // a sync may have failed: only what the disk has counts
+        disk.Volume.Forget(files.PathOf(pack)); // Drop cached pages: after a failed sync, only the disk is reliable.
         var frames = default(FrameCounts);
         foreach (var (frame, place) in files.Scan(pack, from))
         {
@@ -88,11 +88,11 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         }
         catch (DiskFault fault) when (fault.Why is Errno.NoSpace or Errno.ReadOnly)
         {
-            // such a disk still serves readers
+            // A full or read-only disk can still serve reads.
         }
     }
 
-    /// <summary>An item with other bytes than its record says was cut off, unless a mark keeps it.</summary>
+    /// <summary>Applies a frame. A corrupt item counts as a torn write, unless a marker keeps it.</summary>
     private void Apply(PackIndex index, PackFrame frame, ItemPlace place)
     {
         switch (frame.Kind)
@@ -124,30 +124,30 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
                 index.Drop(file, twin.Place);
         }
 
-        // The mark that has dropped the displaced item is lost, or this one is of a pack that was put back.
+        // Either the displaced item's drop marker is lost, or this marker comes from a restored pack.
         if (displaced is { } unnamed && unnamed != target && unnamed != mark.Dropped)
             Unsettle(index, file, unnamed, open);
         if (mark.Dropped is not { } replaced)
             return;
 
-        // A compaction replaces an item by its copy. If the copy is gone or damaged, the original is the only one.
+        // A compaction replaces an item with a copy. If the copy is missing or corrupt, the original is needed.
         index.Drop(file, replaced);
         if (open is null && replaced.HasLengthsOf(target))
             Unsettle(index, file, replaced, open);
     }
 
-    /// <summary>An ordinary file with other bytes suggests that the mark to drop the item is lost.</summary>
+    /// <summary>Checks for a separate file from another open, which suggests a lost drop marker.</summary>
     private bool HasOtherOrdinaryFile(FileId file, OpenId? open) =>
         ((IDisk)disk).FindRecord(file) is { } record && record.Open != open;
 
-    /// <param name="kept">The open of the intact item that has taken its place.</param>
+    /// <param name="kept">The open of the intact item that replaced this one.</param>
     private void Unsettle(PackIndex index, FileId file, ItemPlace place, OpenId? kept)
     {
         if (ReadOpen(file, place) is { } open && open != kept)
             index.Add(new UnsettledItem(file, open, place));
     }
 
-    /// <summary>Null: no intact item of the file lies there.</summary>
+    /// <summary>Returns the open of the file's item at the location, or null if missing or corrupt.</summary>
     private OpenId? ReadOpen(FileId file, ItemPlace place)
     {
         try
@@ -157,7 +157,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         }
         catch (IOException failure) when (DiskFault.From(failure).Why == Errno.InputOutput)
         {
-            return null; // an unreadable page is damage
+            return null; // An unreadable page counts as corruption.
         }
     }
 }

@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Fst;
 
-/// <summary>The bytes of the rows of a <see cref="PackIndex"/>, but for those of files.</summary>
+/// <summary>The codecs of the rows of a <see cref="PackIndex"/>, except for the file rows.</summary>
 internal static class PackRows
 {
     private static readonly Shape<UnsettledItem> Item = new(

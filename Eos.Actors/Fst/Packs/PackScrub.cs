@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Reads all rows of a disk's index in steps, so that damage is found before a reader meets it. Rows from before format
-/// 5 are compared with their frames, and get checksums.
+/// Reads all rows of a pack index in steps, to find corruption before a reader does. Rows from before format 5 are
+/// compared with their frames and given checksums.
 /// </summary>
 internal sealed class PackScrub(PackLog log)
 {
@@ -12,7 +12,7 @@ internal sealed class PackScrub(PackLog log)
 
     private readonly PackReader _reader = new(log);
 
-    /// <summary>Takes the first step before anything is served. For a small index that is the whole scrub.</summary>
+    /// <summary>Runs the first step before the disk is used. For a small index, that is the whole scrub.</summary>
     public static void VerifyAtBoot(PackIndex index)
     {
         for (var pages = 0; pages < PagesPerStep && index.IsFullyChecksummed; pages++)
@@ -20,7 +20,7 @@ internal sealed class PackScrub(PackLog log)
                 return;
     }
 
-    /// <summary>True: the whole index is read.</summary>
+    /// <summary>Scrubs the next pages. Returns true when the whole index has been read.</summary>
     public bool Step()
     {
         for (var pages = 0; pages < PagesPerStep; pages++)
@@ -34,7 +34,7 @@ internal sealed class PackScrub(PackLog log)
             if (!hasChecksums)
             {
                 AddChecksums(rows);
-                break; // that has taken a read of a pack for each row
+                break; // End the step early, because each row took a read from a pack.
             }
         }
         return false;

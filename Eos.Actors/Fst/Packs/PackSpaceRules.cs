@@ -1,19 +1,19 @@
 namespace Eos.Fst;
 
-/// <summary>Which packs a disk compacts when it is short of space. Pure.</summary>
+/// <summary>The pure rules for which packs a disk compacts when it is short of space.</summary>
 internal static class PackSpaceRules
 {
-    /// <summary>The mark that keeps a copy names two places.</summary>
+    /// <summary>The size of a copy's keep marker, which holds two locations.</summary>
     private const int KeepMarkBytes = PackFrame.LeadBytes + (2 * ItemPlace.Bytes);
 
-    /// <summary>A compaction copies at most so many bytes for each one that it frees.</summary>
+    /// <summary>The max number of bytes that a compaction copies for each byte that it frees.</summary>
     private const int MaxCopiedPerFreed = 100;
 
-    /// <summary>Less than a pack is left for users, or less than lies dead in packs.</summary>
+    /// <summary>Checks whether the space above the headroom is less than one pack or the deleted data.</summary>
     public static bool IsShortOfSpace(ulong free, ulong headroom, long dead, PackLimits limits) =>
         free < headroom || free - headroom < (ulong)Math.Max(dead, limits.PackBytes);
 
-    /// <summary>Whether a compaction frees space, and its copies fit. They may use the headroom.</summary>
+    /// <summary>Checks whether a compaction frees enough space and its copies fit. They may use the headroom.</summary>
     public static bool FreesSpace(PackUse use, ulong free, PackLimits limits)
     {
         // Each batch of copies, and each batch of their marks, is padded to a page.

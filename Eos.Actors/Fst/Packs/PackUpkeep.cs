@@ -1,25 +1,25 @@
 namespace Eos.Fst;
 
-/// <summary>The background work for packs: stores marks and the index, compacts, scrubs, and rests.</summary>
+/// <summary>Maintains a disk's packs: stores markers and the index, compacts, scrubs, and closes idle files.</summary>
 internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits, Func<bool> allowsChecksums)
 {
-    /// <summary>Turns after which the index is stored, and rows with which it is at once.</summary>
+    /// <summary>The index is stored after this number of runs, or as soon as this number of rows has changed.</summary>
     private const int IndexTurns = 30,
         IndexRows = 10_000;
 
     private const int IdleTurns = 5;
     private const int RetryTurns = 20;
 
-    /// <summary>Turns from the end of a scrub to the next: an hour. The first one follows the boot.</summary>
+    /// <summary>The number of runs between scrubs: about an hour. The first scrub follows the boot.</summary>
     private const int ScrubTurns = 3600;
 
     /// <summary>
-    /// Packs whose compaction has failed, and in which turn. Others go first meanwhile, and then each
-    /// wakes a disk that rests.
+    /// The packs whose compaction failed, with the number of that run. Each is skipped until its retry is due, which
+    /// also reopens an idle disk.
     /// </summary>
     private readonly Dictionary<uint, long> _tried = [];
 
-    /// <summary>Packs with so many damaged items. They stay until those are repaired or deleted.</summary>
+    /// <summary>The count of corrupt items per pack. Such a pack stays until they are repaired or deleted.</summary>
     private readonly Dictionary<uint, int> _stuck = [];
     private readonly Lock _running = new();
     private readonly PackScrub _scrub = new(log);
@@ -30,7 +30,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
     private int _unstored;
     private bool _wasShortOfSpace;
 
-    /// <summary>One turn, about each second.</summary>
+    /// <summary>Runs one round of maintenance. Called about once a second.</summary>
     public void Run()
     {
         using var alone = _running.EnterScope();
@@ -67,7 +67,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
         }
     }
 
-    /// <summary>The free bytes of a disk that is short of space and has dead bytes; else null.</summary>
+    /// <summary>Returns the free bytes if the disk is short of space and has deleted data; otherwise null.</summary>
     private ulong? FindFreeIfShort()
     {
         if (log.DeadBytes <= 0)
@@ -85,8 +85,8 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
         _unstored = 0;
     }
 
-    /// <summary>The one that frees most for the bytes that are copied, so that a nearly full disk gets on.</summary>
-    /// <param name="free">Null: the disk has space, so only packs count of which half is dead.</param>
+    /// <summary>Picks the pack that frees the most per byte copied, so a nearly full disk makes progress.</summary>
+    /// <param name="free">The free bytes, or null if space is ample and only half-empty packs qualify.</param>
     private PackName? FindSparse(ulong? free)
     {
         var sparse = log.Use(index =>
@@ -101,7 +101,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
         );
         foreach (var (pack, use) in sparse)
         {
-            // a pack without any file is worth its few pages only once nothing more comes
+            // An emptied current pack frees only a few pages, so close it only once the disk is idle.
             var isWorthIt = use.Dead >= limits.LeastDead || FreesSpace(use) || (_idle >= IdleTurns && IsEmptied(use));
             if (
                 log.IsClosed(pack, ends: isWorthIt)
@@ -116,7 +116,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
 
     private static bool IsEmptied(PackUse use) => use is { Living: 0, Length: > 0 };
 
-    /// <summary>A crash leaves the old item, or both and the mark that replaces it.</summary>
+    /// <summary>Compacts a pack. A crash leaves the old items, possibly with their copies and markers.</summary>
     private void Compact(PackName pack)
     {
         var living = new List<(PackFrame Copy, ItemPlace Place)>();
@@ -151,7 +151,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
         _stuck.Remove(pack.Number);
     }
 
-    /// <summary>Whether an item is intact, and is the kept one or a duplicate of a kept one that is damaged.</summary>
+    /// <summary>Checks whether an item is intact, and is the committed item or a duplicate of a corrupt one.</summary>
     private bool IsNeeded(PackFrame frame, ItemPlace place, ItemPlace kept)
     {
         if (!place.HasLengthsOf(kept) || PackedItem.From(frame) is not { IsIntact: true } item)
@@ -163,19 +163,19 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
         return other is null || (!other.IsIntact && other.Record.Open == item.Record.Open);
     }
 
-    /// <summary>The items that keep the pack. The index is no evidence for frames that it has never seen.</summary>
+    /// <summary>Returns the pack's live item count. Throws if the index has not seen all its frames.</summary>
     private static int CountLeft(PackIndex index, PackName pack, long end, int frames) =>
         index.UseOf(pack.Number) is var use && use.Covers(pack, end, frames)
             ? use.Items
             : throw IRowFile.Damage($"it does not know all of pack {pack}");
 
-    /// <summary>An index that is made again needs each mark for as long as its item is in a pack.</summary>
+    /// <summary>Carries a marker over while its item is in another pack, as an index rebuild needs it.</summary>
     private void CarryIfNeeded(PackIndex index, PackFrame mark, uint compacted)
     {
         var kept = index.Find(mark.File);
         if (mark.Dropped is { } dropped && Stays(dropped) && !IsRevived(dropped))
         {
-            // An item that was replaced by its copy is dead only as long as that copy is intact.
+            // An item that was replaced by its copy is obsolete only while that copy is intact.
             if (mark.Kind == FrameKind.Keep && kept is { } copy && copy.HasLengthsOf(dropped))
             {
                 log.Carry(PackFrame.ToKeep(mark.File, copy, dropped));

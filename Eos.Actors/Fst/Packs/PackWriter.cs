@@ -5,10 +5,10 @@ namespace Eos.Fst;
 
 /// <summary>Appends batches of frames to the newest pack. Not thread-safe.</summary>
 /// <remarks>
-/// Each batch begins at a page, so no page with acknowledged bytes is written again. A pack takes nothing more after a
-/// failed write or sync, and none of an earlier process does: a later sync could succeed without storing anything.
+/// Each batch starts on a page boundary, so pages with acknowledged data are never rewritten. A pack is closed after a
+/// failed write or sync, and after a restart, because a later sync could succeed without storing anything.
 /// </remarks>
-/// <param name="lastIndexed">Gives the last pack that the index has seen. No number is used twice.</param>
+/// <param name="lastIndexed">Returns the last pack number in the index, so that no number is reused.</param>
 internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits limits, Func<uint> lastIndexed)
 {
     private const int Page = PackFiles.Page;
@@ -19,13 +19,13 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     private long _end;
     private long _reserved;
 
-    /// <summary>The number of the pack that takes more; null: the next batch begins one.</summary>
+    /// <summary>The number of the pack open for appends, or null if the next batch starts a new one.</summary>
     public uint? Current => _pack?.Number;
 
-    /// <summary>The next item very likely finds reserved space. May be read by any thread.</summary>
+    /// <summary>Whether the next item is likely to fit in the reserved space. Any thread may read this.</summary>
     public bool HasRoom => Volatile.Read(ref _reserved) - Volatile.Read(ref _end) > limits.Spare;
 
-    /// <summary>ENOSPC unless the frames fit. Items leave the headroom free, and some room for marks.</summary>
+    /// <summary>Reserves space or throws ENOSPC. Items must leave the headroom and space for markers.</summary>
     public void MakeRoom(IReadOnlyList<PackFrame> frames)
     {
         var file = Open();
@@ -48,7 +48,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         }
     }
 
-    /// <summary>Where the frames will lie, once there is room for them.</summary>
+    /// <summary>Returns the locations that the frames will have. Call after <see cref="MakeRoom"/>.</summary>
     public ItemPlace[] Plan(IReadOnlyList<PackFrame> frames)
     {
         var places = new ItemPlace[frames.Count];
@@ -57,11 +57,11 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         return places;
     }
 
-    /// <summary>The pack that will have the frames, and its length with them.</summary>
+    /// <summary>Returns the pack that will receive the frames, and its resulting length.</summary>
     public (PackName Pack, long End) PlanEnd(IReadOnlyList<PackFrame> frames) =>
         (_pack!.Value, _end + LengthOf(frames));
 
-    /// <summary>They are on stable storage when it returns.</summary>
+    /// <summary>Writes the frames and syncs them to stable storage.</summary>
     public void Append(IReadOnlyList<PackFrame> frames)
     {
         var pack = _pack!.Value;
@@ -95,7 +95,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
             End();
     }
 
-    /// <summary>The pack takes nothing more, and gives back what lies behind its last batch.</summary>
+    /// <summary>Closes the pack to appends, and releases the space after its last batch.</summary>
     public void End()
     {
         try
@@ -107,14 +107,14 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            // a compaction removes it
+            // A later compaction frees the space.
         }
         Close();
         _pack = null;
         _end = _reserved = 0;
     }
 
-    /// <summary>The next batch opens the pack again.</summary>
+    /// <summary>Closes the file handle. The next batch reopens the pack.</summary>
     public void Close()
     {
         _file?.Dispose();
@@ -150,7 +150,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         return _file;
     }
 
-    /// <summary>Of the pack that an earlier process wrote: on a full disk, the next marks need that space.</summary>
+    /// <summary>Releases the reserved space of the previous pack, which markers need on a full disk.</summary>
     private void GiveBackSpare()
     {
         if (files.Last is not { } last || !disk.Volume.Exists(files.PathOf(last)))
@@ -166,7 +166,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
             () => file.Reserve(before, end - before) ? 0 : (ulong)(end - _end),
             () =>
             {
-                file.SetLength(_end); // all that is reserved goes with it
+                file.SetLength(_end); // Truncating releases the whole reservation.
                 _reserved = _end;
                 if (before > _end && file.Reserve(_end, before - _end))
                     _reserved = before;
@@ -176,24 +176,24 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     }
 }
 
-/// <summary>A point in the row of all frames of a disk.</summary>
+/// <summary>A position in the sequence of all frames of a disk.</summary>
 internal readonly record struct PackPosition(uint Pack, long Offset);
 
-/// <summary>The sizes by which a disk's packs are written.</summary>
-/// <param name="PackBytes">A pack takes no batch beyond this length.</param>
+/// <summary>The size limits for writing a disk's packs.</summary>
+/// <param name="PackBytes">The length at which a pack is closed to further batches.</param>
 internal sealed record PackLimits(long PackBytes)
 {
     public static PackLimits Default { get; } = new(64 << 20);
 
-    /// <summary>The most bytes that are reserved ahead.</summary>
+    /// <summary>The max number of bytes reserved ahead.</summary>
     public long Step => PackBytes / 64;
 
-    /// <summary>Reserved bytes that only marks may use, so that a full disk can delete.</summary>
+    /// <summary>The reserved bytes that only markers may use, so that a full disk can still delete files.</summary>
     public long Spare => PackBytes / 1024;
 
-    /// <summary>A batch takes no further frame beyond this length.</summary>
+    /// <summary>The length at which a batch accepts no further frames, in bytes.</summary>
     public long BatchBytes => PackBytes / 16;
 
-    /// <summary>The newest pack is compacted only with so many dead bytes.</summary>
+    /// <summary>The min bytes of deleted data at which the current pack is compacted.</summary>
     public long LeastDead => Math.Max(PackBytes / 16, 16 << 10);
 }

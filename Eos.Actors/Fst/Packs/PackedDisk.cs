@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>A folder whose small replicas and stripes are items of packs. All others are its ordinary files.</summary>
+/// <summary>A disk that stores small replicas and stripes in packs, and all others as separate files.</summary>
 /// <remarks>
-/// A file that has ordinary bytes here gets no item, and an item is made an ordinary file before it is changed. So the
-/// folder's own rules hold for all but whole small files.
+/// A file that already has a separate file on this disk gets no item, and an item is converted to a separate file
+/// before it is changed. The rules of <see cref="FolderDisk"/> thus apply to all but whole small files.
 /// </remarks>
 internal sealed class PackedDisk : IDisk, IDisposable
 {
@@ -17,15 +17,15 @@ internal sealed class PackedDisk : IDisk, IDisposable
     private readonly PackUpkeep _upkeep;
     private readonly ConcurrentDictionary<(FileId, OpenId), bool> _uploading = new();
 
-    /// <summary>Held while a file's bytes change between item and ordinary file, or go.</summary>
+    /// <summary>Striped locks, held while a file is converted between item and separate file, or deleted.</summary>
     private readonly Lock[] _files = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
     private readonly Lock _stopping = new();
     private volatile bool _isAttached;
 
-    /// <summary>Null: the filesystem has not ended in order.</summary>
+    /// <summary>The replica count at a clean shutdown, or null if there was none.</summary>
     private ulong? _replicasAtStop;
 
-    /// <param name="itemBytes">The most that a new item may have now; 0: none is written.</param>
+    /// <param name="itemBytes">Returns the current max size of a new item, in bytes. 0 disables packing.</param>
     public PackedDisk(FolderDisk folder, Func<int> itemBytes, PackLimits limits)
     {
         _folder = folder;
@@ -47,15 +47,15 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     IVolume IDisk.Volume => _folder.Volume;
 
-    /// <summary>False while an earlier release may still use the disk: it would not remove the mark.</summary>
+    /// <summary>Whether to mark clean shutdowns. False while an older release might leave a stale marker.</summary>
     public Func<bool> MarksCleanStop { get; init; } = () => true;
 
-    /// <summary>False while an earlier release may still use the disk: it would not read such rows.</summary>
+    /// <summary>Whether index rows get checksums. False while an older release might use the disk.</summary>
     public Func<bool> ChecksumsIndex { get; init; } = () => true;
 
     private bool HasUnsettledItems => _log.Use(index => index.HasUnsettled);
 
-    /// <summary>Is told of the record of each item that is deleted.</summary>
+    /// <summary>Called with the record of each item that is deleted.</summary>
     public Action<ReplicaRecord>? Deleting { get; init; }
 
     public void Attach(FsId id, string uuid, bool labelled)
@@ -67,7 +67,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         DiskFault.Guard(_log.Open);
     }
 
-    /// <remarks>A damaged index is a failure too, so that the filesystem boots again.</remarks>
+    /// <remarks>Also fails if the index is corrupt, so that the filesystem boots again.</remarks>
     void IDisk.CheckLabel()
     {
         Watched(() => _folder.CheckLabel());
@@ -82,7 +82,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     ulong? IDisk.CountReplicas() => _folder.Census.Read() + _log.CountKept();
 
-    /// <remarks>An index that was made again may show items whose marks are damaged.</remarks>
+    /// <remarks>A rebuilt index may contain unsettled items whose markers are corrupt.</remarks>
     ulong? IDisk.TakeCleanStop() =>
         DiskFault.Guard(() => _folder.Stop.Take() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null);
 
@@ -139,7 +139,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         {
             _folder.CheckLabel();
             var items = files.Where(DropItems).ToHashSet();
-            // a folder is listed for files that it has not kept, and synced
+            // Skip files that were only items, to avoid listing and syncing their folders.
             var kept = _folder.Writer.Delete(files, file => !items.Contains(file) || _folder.Writer.Knows(file));
             SyncDrops(files);
             return Math.Min(files.Count, kept + items.Count);
@@ -192,13 +192,13 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public void SetAside(string path) => _folder.SetAside(path);
 
-    /// <summary>The pack with the file's kept item, and where it lies there; null: it has none.</summary>
+    /// <summary>Returns the pack path and location of the file's committed item, or null if it has none.</summary>
     public (string Path, ItemPlace Place)? Locate(FileId file) =>
         _log.Use(index => index.Find(file)) is { } place && _log.Files.Find(place.Pack) is { } pack
             ? (_log.Files.PathOf(pack), place)
             : null;
 
-    /// <summary>Its filesystem has stopped.</summary>
+    /// <summary>Closes the packs after the filesystem has stopped, and records a clean shutdown if possible.</summary>
     public void Dispose()
     {
         using var alone = _stopping.EnterScope();
@@ -213,12 +213,12 @@ internal sealed class PackedDisk : IDisk, IDisposable
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            // the next start reads the packs, and asks about what is unsettled
+            // The next start replays the packs, and queries the directories about unsettled items.
         }
         _log.Reset(isForGood: true);
     }
 
-    /// <summary>A disk without its label may come back as another one.</summary>
+    /// <summary>Runs a label check. A missing label resets all state, as a different disk may follow.</summary>
     private void Watched(Action look)
     {
         try
@@ -259,7 +259,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     private static DiskFault IsBeingWritten(OpenId open) => new(Errno.Busy, $"open {open} is being written already");
 
-    /// <summary>False: the folder has the bytes, if anything has, and no item is in their way.</summary>
+    /// <summary>Finalizes an item. Returns false if any data is a separate file, which no item then hides.</summary>
     private bool TryKeepItem(FileId file, OpenId open)
     {
         lock (LockOf(file))
@@ -267,8 +267,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
             var unsettled = _items.FindUnsettled(file, open);
             if (unsettled is not null && !_folder.Writer.Knows(file, open))
             {
-                // A power cut may bring the earlier item back. Readers and the sweep tell versions apart, but of two
-                // items of one open they would take the broken one.
+                // A power failure may bring the earlier item back. Readers and the sweep can distinguish versions, but
+                // between two items of the same open they would pick the corrupt one.
                 var earlier = _log.Use(index => _log.Keep(index, file, unsettled.Place));
                 if (earlier is null || (_items.ReadRecord(file, earlier.Value)?.Open ?? open) == open)
                     SyncDrops([file]);
@@ -293,8 +293,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
         }
     }
 
-    /// <summary>Makes an ordinary file of the kept item, if there is one. A crash leaves both.</summary>
-    /// <param name="open">The bytes that are meant. An outdated item never overwrites an ordinary file.</param>
+    /// <summary>Converts the committed item, if any, to a separate file. A crash may leave both.</summary>
+    /// <param name="open">The expected version. An outdated item never overwrites a separate file.</param>
     private void Unpack(FileId file, OpenId open)
     {
         lock (LockOf(file))
@@ -310,7 +310,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         }
     }
 
-    /// <summary>Whether one of them was kept.</summary>
+    /// <summary>Drops all items of a file. Returns true if one of them was committed.</summary>
     private bool DropItems(FileId file)
     {
         lock (LockOf(file))
@@ -329,7 +329,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         }
     }
 
-    /// <summary>A disk that is too full even for marks has not failed: they are written later.</summary>
+    /// <summary>Syncs drop markers. ENOSPC becomes EAGAIN: the disk is healthy and writes them later.</summary>
     private void SyncDrops(IEnumerable<FileId> files)
     {
         try

@@ -3,8 +3,8 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>An item in memory. So its reader keeps it, whatever becomes of its pack.</summary>
-/// <param name="rented">Goes back to its pool at the end.</param>
+/// <summary>An item loaded into memory, so that it stays readable whatever happens to its pack.</summary>
+/// <param name="rented">A buffer to return to the pool on disposal.</param>
 internal sealed class PackedItem(ReplicaRecord record, ReadOnlyMemory<byte> bytes, byte[]? rented) : IStoredBytes
 {
     private byte[]? _rented = rented;
@@ -15,13 +15,13 @@ internal sealed class PackedItem(ReplicaRecord record, ReadOnlyMemory<byte> byte
 
     public long Length => bytes.Length;
 
-    /// <summary>Whatever they are.</summary>
+    /// <summary>The item's data, unverified.</summary>
     public ReadOnlySpan<byte> Bytes => _isClosed ? throw new ObjectDisposedException(nameof(PackedItem)) : bytes.Span;
 
     public bool IsIntact =>
         _isIntact ??= (ulong)Length == record.Size && (Length == 0 || record.Blocks?.Matches(0, Bytes) == true);
 
-    /// <summary>Null: the frame has no record.</summary>
+    /// <summary>Returns the frame's item, or null if the frame has no valid record.</summary>
     public static PackedItem? From(PackFrame frame, byte[]? rented = null) =>
         !frame.IsMark && ReplicaRecordWire.Read(frame.Head) is { } record
             ? new PackedItem(record, frame.Bytes, rented)

@@ -2,10 +2,10 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Shows the items of a disk as if they lay in the folders of their files.</summary>
+/// <summary>Lists a disk's pack items as if they were in the folders of their files.</summary>
 internal static class PackedSurvey
 {
-    /// <summary>All bytes of one file come in the same folder, so that rivals are seen. Lazy.</summary>
+    /// <summary>Lazily lists the folders. All versions of a file come together, to reveal conflicts.</summary>
     public static IEnumerable<FoundFolder> Of(FolderDisk folders, PackReader packs)
     {
         var unsettled = DiskFault.Guard(packs.ListUnsettled).ToLookup(NumberOf);
@@ -27,13 +27,13 @@ internal static class PackedSurvey
             {
                 Kept = [.. found.Kept.Concat(kept).DistinctBy(record => record.File)],
                 Complete = [.. found.Complete, .. waiting],
-                // the item would be discarded with the part of an ordinary file that was being made of it
+                // Hide the part file of an interrupted unpack, because discarding it would also discard the item.
                 Partial = [.. found.Partial.Where(part => !IsUnsettled(packs, part.File, part.Open))],
             };
         }
     }
 
-    /// <summary>Two lists of records that are in the order of their files, as one. Lazy.</summary>
+    /// <summary>Lazily merges two sequences of records that are sorted by file id.</summary>
     public static IEnumerable<ReplicaRecord> Merge(IEnumerable<ReplicaRecord> some, IEnumerable<ReplicaRecord> others)
     {
         using var other = others.GetEnumerator();

@@ -4,12 +4,12 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// An upload that stays in memory until it is complete, and then becomes an item. If it outgrows an item, or its bytes
-/// must be on the disk earlier, it goes on as an ordinary file.
+/// An upload that is buffered in memory and stored as a pack item when complete. If it grows too large, or its data
+/// must reach the disk earlier, it continues as a separate file.
 /// </summary>
-/// <param name="max">Bytes of an item.</param>
-/// <param name="beginFile">Begins the ordinary file.</param>
-/// <param name="ended">Is called when it is disposed.</param>
+/// <param name="max">The max size of an item, in bytes.</param>
+/// <param name="beginFile">Starts the upload to a separate file.</param>
+/// <param name="ended">Called on disposal.</param>
 internal sealed class PackedUpload(
     PackLog log,
     int max,

@@ -4,19 +4,19 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What a filesystem does about replicas that are missing or broken, and what it reports of them.</summary>
+/// <summary>Decides how a filesystem repairs and reports missing or corrupt replicas.</summary>
 internal static class DamageRules
 {
-    /// <summary>Replicas of each kind in one report. The others follow when the master has looked at these.</summary>
+    /// <summary>The max replicas per fault type in a report. The rest follow once these are examined.</summary>
     private const int MaxReported = 100;
 
-    /// <summary>Longer than the repair of a stripe is tried.</summary>
+    /// <summary>The retry delay for a stripe. It is longer than the timeout of a stripe repair.</summary>
     private static readonly TimeSpan StripeRest = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ReplicaRest = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// A repair asks the other places, which so find their copies bad. After a failure it rests unless somebody waits:
-    /// else the places of a lost or removed file would set each other off for ever.
+    /// Starts a repair. A failed repair is retried only after a delay, unless a caller is waiting: repairs read the
+    /// other copies, so the bad copies of a lost or removed file would trigger each other forever.
     /// </summary>
     public static FilesystemStep OnFoundBad(FilesystemState s, FoundBad x, Instant now)
     {
@@ -39,7 +39,7 @@ internal static class DamageRules
         return s.Resting.IsEmpty ? s : s with { Resting = s.Resting.RemoveRange(over) };
     }
 
-    /// <summary>A scanner knows no other places, so the repair is the master's.</summary>
+    /// <summary>Leaves the repair to the master, because a scanner does not know the other locations.</summary>
     public static FilesystemStep OnScanFound(FilesystemState s, ScanFound x) =>
         FilesystemStep.To(
             (s.Bad.Contains(x.File) ? s : WithBad(s, x.File, x.Fault)) with
@@ -53,7 +53,7 @@ internal static class DamageRules
             ? FilesystemStep.To(WithoutBad(s, [file]), new FilesystemEffect.Report())
             : FilesystemStep.To(s);
 
-    /// <summary>These copies are made good, or deleted: then they lie elsewhere, or their files are gone.</summary>
+    /// <summary>Clears the damage state of copies that were repaired, or deleted by a move or removal.</summary>
     public static FilesystemState WithoutBad(FilesystemState s, ImmutableArray<FileId> files) =>
         s with
         {
@@ -72,7 +72,7 @@ internal static class DamageRules
             }
         );
 
-    /// <summary>Where many wait, the next ones are reported as soon as the master has room for them.</summary>
+    /// <summary>Removes a copy from the backlog, and reports more as soon as the master can take them.</summary>
     public static FilesystemStep OnExamined(FilesystemState s, FileId file)
     {
         var next = s with { Unrepaired = s.Unrepaired.Remove(file) };
@@ -81,13 +81,13 @@ internal static class DamageRules
             : FilesystemStep.To(next);
     }
 
-    /// <summary>A filesystem that does not serve says so: what it can't find may be there all the same.</summary>
-    /// <remarks>An order that repairs may follow one to boot, and can only start a repair, which looks again.</remarks>
+    /// <summary>Handles an order. Before boot, existing files may seem missing, so it fails with EAGAIN.</summary>
+    /// <remarks>A repair order is accepted, because it may follow a boot order and the repair checks again.</remarks>
     public static FilesystemStep OnOrder(FilesystemState s, ReplicaOrder order)
     {
         if (s.Booted && order.Kind == OrderKind.List)
         {
-            // A directory counts a replica before the filesystem has kept it.
+            // A directory counts a replica before the filesystem has finalized it.
             var arriving = (ulong)s.Transfers.Values.Count(transfer => transfer.Writes);
             return FilesystemStep.To(s, new FilesystemEffect.List(order, s.Replicas + arriving));
         }

@@ -4,17 +4,17 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// Deletions that were ordered shortly after each other. They share one sync, and each directory hears of its files in
-/// one notice. Not thread-safe.
+/// Batches deletions that were ordered close together, so that they share one sync and each directory receives one
+/// notice. Not thread-safe.
 /// </summary>
 internal sealed class DeleteRound(FilesystemEffect.Delete first)
 {
-    /// <summary>How long the first waits for others.</summary>
+    /// <summary>How long the first deletion waits for others to join the batch.</summary>
     public static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(20);
 
     private readonly List<FilesystemEffect.Delete> _deletions = [first];
 
-    /// <summary>False: it is full.</summary>
+    /// <summary>Adds a deletion to the batch. Returns false if the batch is full.</summary>
     public bool TryAdd(FilesystemEffect.Delete deletion)
     {
         if (_deletions.Sum(one => one.Files.Length) + deletion.Files.Length > DropRules.FilesPerJob)
@@ -25,7 +25,7 @@ internal sealed class DeleteRound(FilesystemEffect.Delete first)
 
     public Deleted[] Run(IDisk disk) => Results(disk.Delete([.. _deletions.SelectMany(one => one.Files)]), null);
 
-    /// <summary>The first result counts the replicas of all.</summary>
+    /// <summary>Returns one result per directory. The first holds the replica count of the whole batch.</summary>
     public Deleted[] Results(int replicas, Refusal? refusal) =>
         [
             .. _deletions

@@ -3,12 +3,12 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// Bytes are discarded by file and open, and a slow disk does it late. The next copy of a file has the same open, so
-/// nothing is written under it until the discard is done.
+/// Blocks writes for a file and open while a discard of their data is pending. A slow disk may run the discard late,
+/// and would then delete the next copy of the file, which has the same open id.
 /// </summary>
 internal static class DiscardRules
 {
-    /// <summary>Remembers the discards that a step orders.</summary>
+    /// <summary>Records the discard effects of a step as pending.</summary>
     public static FilesystemStep Noted(FilesystemStep step)
     {
         foreach (var effect in step.Effects)
@@ -20,7 +20,7 @@ internal static class DiscardRules
     public static bool Hinders(FilesystemState s, Capability c) =>
         !s.Discarding.IsEmpty && s.Discarding.Exists(discard => discard.File == c.File && discard.Open == c.Open);
 
-    /// <summary>A transfer may have begun since the sweep has seen them: then they are its own.</summary>
+    /// <summary>Discards leftovers of a sweep, except those that a transfer has started to use since.</summary>
     public static FilesystemStep OnLeftovers(FilesystemState s, Leftovers x) =>
         FilesystemStep.To(
             s,
@@ -31,7 +31,7 @@ internal static class DiscardRules
             ]
         );
 
-    /// <summary>A leftover that won't go fails no filesystem: each boot would find it again.</summary>
+    /// <summary>Completes a discard. A leftover never fails the filesystem, as each boot would hit it.</summary>
     public static FilesystemStep OnDiscarded(FilesystemState s, Discarded x)
     {
         var next = x.Order is null ? s : s with { Discarding = s.Discarding.Remove(x.Order) };

@@ -6,13 +6,13 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// How replicas are deleted: <c>ordered → (stored) → deleting → deleted → told → noted → (stored) forgotten</c>. A
-/// crash anywhere begins again at deleting.
+/// Deletes replicas in stages: <c>ordered → (persisted) → deleting → deleted → reported → acknowledged → (persisted)
+/// done</c>. After a crash, the process resumes at deleting.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DropRules
 {
-    /// <summary>Files that one job deletes at most, so that finished uploads do not wait long behind it.</summary>
+    /// <summary>The max number of files per deletion job, so that finished uploads do not wait long.</summary>
     public const int FilesPerJob = 100;
 
     public static FilesystemStep Order(FilesystemState s, FstProtocol.DropReplicas order, FilesystemFacts facts)
@@ -24,14 +24,14 @@ public static class DropRules
         return ReturnRules.Ask(Obey(next, order.Directory, sure, facts), facts);
     }
 
-    /// <summary>What the sweep found goes the way of any order. Replicas count until they are deleted.</summary>
+    /// <summary>Orders the deletion of replicas that a sweep found. They are counted until deleted.</summary>
     public static FilesystemStep OnUnwanted(FilesystemState s, Unwanted x, FilesystemFacts facts)
     {
         var uncounted = x.Uncounted.Count(file => !s.Memory.Drops.ContainsKey(file));
         return Order(s with { Replicas = s.Replicas + (ulong)uncounted }, x.Order, facts);
     }
 
-    /// <summary>Puts files on the list.</summary>
+    /// <summary>Adds files to the persisted deletion list, and starts deleting if booted.</summary>
     public static FilesystemStep Obey(
         FilesystemState s,
         DirectoryId directory,
@@ -47,7 +47,7 @@ public static class DropRules
         return new FilesystemStep(next, [ordered], deletions);
     }
 
-    /// <summary>Starts the deletion of everything on the list that is not being deleted.</summary>
+    /// <summary>Starts deleting the listed files that are not in progress, up to the in-flight limit.</summary>
     public static (FilesystemState State, ImmutableArray<FilesystemEffect> Effects) Resume(
         FilesystemState s,
         FilesystemFacts facts
@@ -67,7 +67,7 @@ public static class DropRules
         return (s with { Deleting = s.Deleting.Union(waiting.Select(drop => drop.Key)) }, [.. jobs]);
     }
 
-    /// <summary>Tells the directory; a disk that would not delete is tried again later.</summary>
+    /// <summary>Notifies the directory of a deletion. A failed deletion is retried later.</summary>
     public static FilesystemStep OnDeleted(FilesystemState s, Deleted x, FilesystemFacts facts)
     {
         if (x.Refusal is { } refusal)
@@ -89,7 +89,7 @@ public static class DropRules
         );
     }
 
-    /// <summary>The end, if it answers a notice; answers to abandoned opens need nothing.</summary>
+    /// <summary>Completes the deletion that a reply acknowledges. Ignores replies to abandoned opens.</summary>
     public static FilesystemStep OnNoted(FilesystemState s, FstProtocol.Noted x)
     {
         if (!s.Notices.TryGetValue(x.Op, out var notice))
@@ -105,7 +105,7 @@ public static class DropRules
         );
     }
 
-    /// <summary>Sends again every notice that was not answered for a while.</summary>
+    /// <summary>Resends the deletion notices that were not acknowledged within the retry interval.</summary>
     public static (FilesystemState State, ImmutableArray<FilesystemEffect> Effects) Repeat(
         FilesystemState s,
         FilesystemFacts facts

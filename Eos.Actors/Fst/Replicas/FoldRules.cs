@@ -4,19 +4,19 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>A committed update whose blocks could not be copied into its replica.</summary>
-/// <param name="Due">When it is tried again; null: a try is running.</param>
+/// <summary>A committed update whose blocks could not be merged into its replica.</summary>
+/// <param name="Due">The time of the next retry, or null while a retry is running.</param>
 internal sealed record FailedFold(FileId File, OpenId Open, int Tries, Instant? Due);
 
 /// <summary>
-/// Tries again to fold committed updates into their replicas, with growing pauses. Until then the new bytes are read
-/// where they lie, and take their space twice.
+/// Retries merging committed updates into their replicas, with exponential backoff. Until a merge succeeds, the new
+/// blocks are read from the update, and take up space twice.
 /// </summary>
 internal static class FoldRules
 {
     private const int MaxDoublings = 7;
 
-    /// <summary>Only the first failure of a fold is a trouble of the filesystem.</summary>
+    /// <summary>Handles the result of a merge. Only its first failure counts as a filesystem error.</summary>
     public static FilesystemStep OnKept(FilesystemState s, Kept x, FilesystemFacts facts)
     {
         var hasFailed = x.Refusal is { Why: not Errno.NoEntry };

@@ -5,26 +5,26 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>What becomes of an upload whose bytes are complete. Append only.</summary>
+/// <summary>Specifies the outcome of a complete upload. New values may only be appended.</summary>
 public enum Settlement
 {
-    /// <summary>The directory has the file.</summary>
+    /// <summary>The directory has accepted the file.</summary>
     Keep = 1,
 
-    /// <summary>It never will.</summary>
+    /// <summary>The directory will never accept the file.</summary>
     Drop = 2,
 }
 
 /// <summary>
-/// How a filesystem that is not the head waits: <c>complete → held → (the head's word, or the directory's) → kept or
-/// discarded</c>. Bytes are never dropped while the open can still be committed: a question that is answered "wait"
-/// ends the open first, and asks again. A directory that knows nothing of the file may have given it away long ago:
-/// then the one that has it now is asked.
+/// Holds a complete upload on a filesystem other than the head, until the head or the directory decides to keep or
+/// discard it. Data is never dropped while the open can still be committed: after a Wait reply, the open is abandoned
+/// and the query repeated. If the directory does not know the file, the file may have moved, so its current directory
+/// is queried.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HoldRules
 {
-    /// <summary>The longest wait where no head is waited for.</summary>
+    /// <summary>The max wait before the directory is queried, if there is no reason to wait for the head.</summary>
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
 
     public static FilesystemStep Hold(FilesystemState s, Hold x, FilesystemFacts facts)
@@ -45,7 +45,7 @@ public static class HoldRules
         );
     }
 
-    /// <summary>The head has spoken; of what is not held here nothing needs to be done.</summary>
+    /// <summary>Applies the head's decision. Does nothing if this filesystem does not hold the upload.</summary>
     public static FilesystemStep Settle(FilesystemState s, Settle x)
     {
         var (id, transfer) = s.Transfers.FirstOrDefault(t =>
@@ -54,7 +54,7 @@ public static class HoldRules
         return transfer is null ? FilesystemStep.To(s) : Settle(s, id, transfer, x.Settlement);
     }
 
-    /// <summary>The directory has spoken.</summary>
+    /// <summary>Applies the directory's reply to an ownership query.</summary>
     public static FilesystemStep OnOwned(FilesystemState s, FstProtocol.Owned x, FilesystemFacts facts)
     {
         var (id, transfer) = s.Transfers.FirstOrDefault(t =>
@@ -87,9 +87,9 @@ public static class HoldRules
     }
 
     /// <summary>
-    /// The index has spoken. A directory that does not know bytes of a file which it is said to have is asked again,
-    /// as a rename may be under way. If it still doesn't, the file has left this filesystem, and the hold must end all
-    /// the same. What is not deleted yet is kept, for fsck to judge.
+    /// Handles the result of an index lookup. If the index names the directory that did not know the file, the query is
+    /// repeated, as a rename may be in progress. If the file is still unknown, it has left this filesystem and the hold
+    /// ends. Data that is not deleted yet is kept for fsck to check.
     /// </summary>
     public static FilesystemStep OnLocated(FilesystemState s, Located x, FilesystemFacts facts)
     {
@@ -108,7 +108,7 @@ public static class HoldRules
         return FilesystemStep.To(next, question);
     }
 
-    /// <summary>Asks about bytes that have waited long.</summary>
+    /// <summary>Queries the directory about each held upload whose timeout has expired.</summary>
     public static (FilesystemState State, ImmutableArray<FilesystemEffect> Effects) Repeat(
         FilesystemState s,
         FilesystemFacts facts
@@ -130,16 +130,14 @@ public static class HoldRules
         return (s, questions.ToImmutable());
     }
 
-    /// <summary>
-    /// The head asks, as the others do, what became of bytes whose commit it does not know the end of.
-    /// </summary>
+    /// <summary>Makes the head query the directory about an upload whose commit has an unknown outcome.</summary>
     public static FilesystemStep Doubt(FilesystemState s, TransferId id, Transfer transfer, FilesystemFacts facts)
     {
         var (next, question) = Ask(s, id, transfer, new Awaiting(facts.Now, null), facts);
         return FilesystemStep.To(next, question);
     }
 
-    /// <summary>The bytes go. Who committed them is told why.</summary>
+    /// <summary>Discards an upload. If its commit was rejected, sends the error to the writer.</summary>
     public static FilesystemStep Drop(FilesystemState s, TransferId id, Transfer transfer)
     {
         var c = transfer.Capability;
@@ -151,8 +149,8 @@ public static class HoldRules
     }
 
     /// <summary>
-    /// A drain ends only when no bytes are held. So a slow head is not waited for twice, nor on a
-    /// disk that is given up.
+    /// Returns how long to wait before a query. A drain cannot finish while uploads are held, so the wait is short if
+    /// the head is already overdue or the disk is drained as dead.
     /// </summary>
     private static TimeSpan Timeout(FilesystemState s, Awaiting awaiting, FilesystemFacts facts) =>
         (awaiting.IsOverdue || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead)
@@ -160,16 +158,14 @@ public static class HoldRules
             ? Soon
             : facts.Settings.SettleTimeout;
 
-    /// <summary>
-    /// It has the file's bytes, and an earlier try to attach it may count or still come. Else fsck finds it.
-    /// </summary>
+    /// <summary>Keeps a rejected copy, as an earlier attach may still succeed. Otherwise fsck finds it.</summary>
     private static FilesystemStep KeepRefusedCopy(FilesystemState s, TransferId id, Transfer transfer, Refusal why)
     {
         var step = Settle(s, id, transfer, Settlement.Keep);
         return step with { Effects = step.Effects.Add(new FilesystemEffect.Answer(id, new NotStored(id, why))) };
     }
 
-    /// <summary>A copy is judged by its version, as an update is: the file may have other bytes here by now.</summary>
+    /// <summary>Treats a restored copy as an update, since the disk may hold other data of the file.</summary>
     private static bool IsUpdate(Transfer transfer) => transfer.Capability.ChangesFile || transfer.Restores;
 
     private static (FilesystemState State, FilesystemEffect Question) Ask(

@@ -3,30 +3,30 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// Counts the ordinary files of a mount by their names, a few folders at a time, while others come and go. Safe for
-/// concurrent use.
+/// Counts the regular (unpacked) files of a mount by listing a few folders at a time, while files are being created and
+/// removed. Thread-safe.
 /// </summary>
 internal sealed class ReplicaCensus(FolderDisk disk)
 {
-    /// <summary>Names that one step reads on average. A folder counts as <see cref="NamesPerFolder"/> more.</summary>
+    /// <summary>The average names read per step. Each folder adds <see cref="NamesPerFolder"/>.</summary>
     private const int NamesPerStep = 1000,
         NamesPerFolder = 100;
 
     private readonly Lock _lock = new();
 
-    /// <summary>Folders that are not counted yet.</summary>
+    /// <summary>The folders that have not been counted yet.</summary>
     private SortedSet<ulong> _waiting = [];
 
-    /// <summary>Files in all other folders.</summary>
+    /// <summary>The number of files in the folders that have been counted.</summary>
     private long _files;
     private long _namesAhead;
     private volatile bool _isDoubted = true;
     private bool _isNews;
 
-    /// <summary>Files may have come or gone by another hand. They are counted again.</summary>
+    /// <summary>Schedules a recount, because files may have been created or removed externally.</summary>
     public void Doubt() => _isDoubted = true;
 
-    /// <summary>Makes or removes the bytes of a file.</summary>
+    /// <summary>Runs an action that creates or removes a file's data, and updates the count.</summary>
     public void Change(FileId file, Action<string> change)
     {
         var path = disk.PathOf(file);
@@ -47,7 +47,7 @@ internal sealed class ReplicaCensus(FolderDisk disk)
         }
     }
 
-    /// <summary>Null: a count is due or under way. Each count is given at least once, also if it is doubted.</summary>
+    /// <summary>Returns the count, or null if one is due or running. Each is returned at least once.</summary>
     public ulong? Read()
     {
         lock (_lock)
@@ -58,7 +58,7 @@ internal sealed class ReplicaCensus(FolderDisk disk)
         }
     }
 
-    /// <summary>Counts on, if there is anything to count. One caller at a time.</summary>
+    /// <summary>Counts the next few folders, if any. Must not be called concurrently.</summary>
     public void Step()
     {
         BeginIfDoubted();

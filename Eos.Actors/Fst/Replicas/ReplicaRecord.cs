@@ -19,32 +19,32 @@ public sealed record ReplicaRecord(
     uint Uid
 )
 {
-    /// <summary>Checksums of the blocks that are on the disk; null: stored by a version that made none.</summary>
+    /// <summary>The checksums of the stored blocks, or null if an older release stored none.</summary>
     public BlockTable? Blocks { get; init; }
 
-    /// <summary>How often the file was updated since it was uploaded: the higher one is the newer.</summary>
+    /// <summary>The number of updates since the file was uploaded. A higher value is newer.</summary>
     public uint Generation { get; init; }
 
-    /// <summary>Some blocks lie still beside the older bytes, and these; null: all are in one place.</summary>
+    /// <summary>The update whose blocks are still stored apart from the older data, or null if none.</summary>
     public ReplicaUpdate? Update { get; init; }
 
-    /// <summary>Which stripe of an erasure-coded file the bytes are; null: they are all of the file.</summary>
+    /// <summary>The stripe of an erasure-coded file that is stored, or null for a full replica.</summary>
     public StripeMark? Stripe { get; init; }
 
     /// <summary>
-    /// The file was there before, and this is the same in another layout. Until it is kept, older bytes may lie here.
+    /// Whether this is an existing file in a new layout. Until it is finalized, the old data may still be on the disk.
     /// </summary>
     public bool IsConversion { get; init; }
 
-    /// <summary>Of a stripe whose server knew them: those of the whole file, in case it loses its name.</summary>
+    /// <summary>For a stripe, the whole file's size and checksum, if known, in case its entry is lost.</summary>
     internal (ulong Size, Checksum Checksum)? OfFile { get; init; }
 }
 
-/// <summary>Names a stripe. Only this counts, never the order of the file's places.</summary>
-/// <param name="Index">From 0; the last ones are parity.</param>
-/// <param name="Format">The version of how files are cut into stripes.</param>
+/// <summary>Identifies a stripe. The order of a file's locations says nothing about which stripe each holds.</summary>
+/// <param name="Index">The zero-based stripe index. The parity stripes come last.</param>
+/// <param name="Format">The version of the striping format.</param>
 public readonly record struct StripeMark(int Index, int Format)
 {
-    /// <summary>The checksum that stripes have, whatever the file's is.</summary>
+    /// <summary>The checksum type of all stripes, regardless of the file's checksum type.</summary>
     public const ChecksumType Checksum = ChecksumType.Crc32C;
 }

@@ -5,20 +5,20 @@ using Eos.Wire;
 namespace Eos.Fst;
 
 /// <summary>
-/// The bytes of a record, closed by a field with the crc32c of all before it, so that a torn record is known as one.
+/// Encodes replica records. A final field holds the crc32c of all preceding bytes, to detect torn writes.
 /// </summary>
 /// <remarks>
-/// In format 1 the block table is field 9. Format 2 is for large files and those with holes: the length of the head
-/// (field 14), the head, the packed checksums of the blocks (field 22), and the closing field. The head is a record of
-/// format 1 that only describes its table (field 21), so a reader needs no more than the head and the checksums of what
-/// it reads. Earlier releases take such a record for one without a table, and make the table again.
+/// In format 1, the block table is field 9. Format 2, for large or sparse files, has the header length (field 14), the
+/// header, the packed block checksums (field 22) and the final field. The header is a format 1 record that only
+/// describes its table (field 21), so a reader needs just the header and the checksums of the blocks it reads. Earlier
+/// releases treat a format 2 record as having no table, and rebuild the table.
 /// </remarks>
 internal static class ReplicaRecordWire
 {
-    /// <summary>The bytes at the begin of a record of format 2 that say how long its head is.</summary>
+    /// <summary>The size of the header length field that starts a format 2 record, in bytes.</summary>
     public const int LeadBytes = 5;
 
-    /// <summary>The field at the end of a record.</summary>
+    /// <summary>The size of the checksum field that ends a record, in bytes.</summary>
     public const int SumBytes = 5;
 
     private const int Format = 2;
@@ -109,7 +109,7 @@ internal static class ReplicaRecordWire
         return Close([.. lead, .. head, .. Packed.Encode(record.Blocks!.Pack())]);
     }
 
-    /// <summary>Null if the bytes are not a whole record. A head alone has its block checksums unread.</summary>
+    /// <summary>Decodes a record, or a header without its block checksums. Returns null if it is torn.</summary>
     public static ReplicaRecord? Read(byte[] bytes)
     {
         if (bytes.Length <= SumBytes || bytes[^SumBytes] != SumTag)
@@ -121,7 +121,7 @@ internal static class ReplicaRecordWire
         return HeadLength(bytes) is null ? record : record with { Blocks = record.Blocks!.Unpack(Packed.Decode(body)) };
     }
 
-    /// <summary>From the first bytes of a record; null: it has format 1.</summary>
+    /// <summary>Reads the header length from the first bytes of a record. Returns null for format 1.</summary>
     public static int? HeadLength(ReadOnlySpan<byte> lead) =>
         lead[0] == LeadTag ? BinaryPrimitives.ReadInt32LittleEndian(lead[1..]) : null;
 

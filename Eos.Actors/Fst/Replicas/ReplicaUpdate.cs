@@ -5,12 +5,12 @@ using Eos.Wire;
 namespace Eos.Fst;
 
 /// <summary>
-/// What an update changed of a replica, while its blocks still lie beside the older bytes. With both, the new bytes can
-/// be read; moving the changed blocks into the older ones can be repeated.
+/// Describes an update whose blocks are still stored apart from the replica's older data. Reads combine the two, and
+/// merging the changed blocks into the older data is idempotent.
 /// </summary>
-/// <param name="Basis">The open that wrote the older bytes.</param>
-/// <param name="BasisEnd">From here on nothing of the older bytes counts.</param>
-/// <param name="Runs">Blocks that were written: the first of a run, then how many, in order.</param>
+/// <param name="Basis">The open that wrote the older data.</param>
+/// <param name="BasisEnd">The offset from which the older data is no longer valid.</param>
+/// <param name="Runs">The written blocks, as ascending pairs of first block and block count.</param>
 public sealed record ReplicaUpdate(OpenId Basis, long BasisEnd, ImmutableArray<ulong> Runs)
 {
     internal static readonly Shape<ReplicaUpdate> Codec = new(
@@ -24,7 +24,7 @@ public sealed record ReplicaUpdate(OpenId Basis, long BasisEnd, ImmutableArray<u
         r => new ReplicaUpdate(r.Part(1, KernelShapes.Open), (long)r.UInt(2), r.UInts(3))
     );
 
-    /// <summary>Blocks in order as runs.</summary>
+    /// <summary>Encodes ascending block numbers as pairs of first block and block count.</summary>
     public static ImmutableArray<ulong> RunsOf(IEnumerable<long> blocks)
     {
         var runs = ImmutableArray.CreateBuilder<ulong>();
@@ -49,7 +49,7 @@ public sealed record ReplicaUpdate(OpenId Basis, long BasisEnd, ImmutableArray<u
         }
     }
 
-    /// <summary>Whether the bytes of the block are the update's.</summary>
+    /// <summary>Checks whether a block is read from the update instead of the older data.</summary>
     public bool Changes(long block, int blockSize) => block * blockSize >= BasisEnd || IsInRun((ulong)block);
 
     public bool Equals(ReplicaUpdate? other) =>

@@ -4,44 +4,44 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Files that came to a filesystem which may have had them before: restored, moved or converted.</summary>
+/// <summary>Tracks files restored, moved or converted to a filesystem that may have had them before.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Returns
 {
     public static readonly Returns None = new();
 
-    /// <summary>When <see cref="Recent"/> was begun.</summary>
+    /// <summary>The time at which <see cref="Recent"/> was last reset.</summary>
     public Instant Since { get; init; }
 
     public ImmutableHashSet<FileId> Recent { get; init; } = [];
 
-    /// <summary>What was recent before.</summary>
+    /// <summary>The files that arrived in the period before <see cref="Since"/>.</summary>
     public ImmutableHashSet<FileId> Earlier { get; init; } = [];
 
-    /// <summary>Orders to delete such files, and the directory that is to confirm each.</summary>
+    /// <summary>The files whose deletion order may be stale, with the directory that must confirm each.</summary>
     public ImmutableDictionary<FileId, DirectoryId> Doubted { get; init; } =
         ImmutableDictionary<FileId, DirectoryId>.Empty;
 
-    /// <summary>About some of the doubted; null: none is on its way.</summary>
+    /// <summary>The outstanding query about some of the <see cref="Doubted"/> files, or null.</summary>
     public FstProtocol.WhoOwns? Question { get; init; }
 }
 
 /// <summary>
-/// An order to delete names a file only, and is repeated: one that meant an earlier replica may come while a new one is
-/// made, or after it. Such an order waits until the new bytes are kept or discarded, and is obeyed only if its
-/// directory then still wants it. Until the answer no further replica of the file is begun, so the answer stays true.
+/// Protects new replicas from stale deletion orders. An order names only a file and is retried, so it may arrive during
+/// or after the creation of a newer replica. Such an order waits until the new data is kept or discarded, and runs only
+/// if the directory confirms it. No other replica of the file starts before that reply.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReturnRules
 {
-    /// <summary>A file is remembered at least this long, far longer than an order is on its way.</summary>
+    /// <summary>How long an arrived file is tracked at least, which far exceeds the delay of any order.</summary>
     public static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
 
-    /// <summary>The bytes of a transfer are a replica now.</summary>
+    /// <summary>Records that a restored or converted file has become a replica on this filesystem.</summary>
     public static Returns OnKept(Returns returns, Capability c) =>
         c.MayReturn ? returns with { Recent = returns.Recent.Add(c.File) } : returns;
 
-    /// <summary>Sets aside those files of an order for which it may be out of date.</summary>
+    /// <summary>Defers the deletion of those files for which the order may be stale.</summary>
     public static FilesystemState Doubt(FilesystemState s, FstProtocol.DropReplicas order)
     {
         var returns = s.Returns;
@@ -55,7 +55,7 @@ public static class ReturnRules
         return s with { Returns = returns with { Doubted = returns.Doubted.SetItems(doubted) } };
     }
 
-    /// <summary>Adds the next question to a step, unless one is on its way.</summary>
+    /// <summary>Adds the next confirmation query to a step, unless one is outstanding.</summary>
     public static FilesystemStep Ask(FilesystemStep step, FilesystemFacts facts)
     {
         var s = step.State;
@@ -82,7 +82,7 @@ public static class ReturnRules
         };
     }
 
-    /// <summary>The answer to <see cref="Returns.Question"/>. An order that is not confirmed is forgotten.</summary>
+    /// <summary>Handles the reply to <see cref="Returns.Question"/>. Unconfirmed orders are dropped.</summary>
     public static FilesystemStep OnOwned(FilesystemState s, FstProtocol.Owned answer, FilesystemFacts facts)
     {
         var question = s.Returns.Question!;
@@ -95,7 +95,7 @@ public static class ReturnRules
         return Ask(DropRules.Obey(s with { Returns = returns }, question.Directory, confirmed, facts), facts);
     }
 
-    /// <summary>Time has passed: asks (again), and forgets what came long ago.</summary>
+    /// <summary>Sends or resends the confirmation query, and stops tracking old arrivals.</summary>
     public static FilesystemStep Repeat(FilesystemState s, FilesystemFacts facts)
     {
         if (facts.Now - s.Returns.Since >= Remembered)

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>How busy a filesystem was since it was last asked.</summary>
+/// <summary>Measures the load of a filesystem between two readings.</summary>
 internal sealed class LoadGauge(FilesystemMeter meter, Instant start)
 {
     private Instant _at = start;
@@ -10,8 +10,8 @@ internal sealed class LoadGauge(FilesystemMeter meter, Instant start)
     private FstProtocol.FsLoad _last = FstProtocol.FsLoad.Idle;
 
     /// <summary>
-    /// Rates in MB/s and the device's share of busy time since the last call; less than a tenth of a second gives the
-    /// last figures again.
+    /// Returns the transfer rates in MB/s and the device utilization since the last call. Returns the previous values
+    /// if less than 0.1 seconds have passed.
     /// </summary>
     public FstProtocol.FsLoad Since(DiskSpace space, Instant now)
     {

@@ -2,9 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Eos.Fst;
 
-/// <summary>
-/// What filesystems store in their node's own journal: the meter `Eos.Fst`. Each write is a transaction.
-/// </summary>
+/// <summary>The meter <c>Eos.Fst</c>: filesystems' writes to the local journal, one transaction each.</summary>
 internal static class OwnJournalMeter
 {
     private static readonly Meter Meter = new("Eos.Fst");

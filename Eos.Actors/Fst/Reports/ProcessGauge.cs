@@ -5,11 +5,11 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>What this process takes of its machine, as the kernel counts it. What can't be read is 0.</summary>
+/// <summary>Reads this process's resource usage from the kernel. Unreadable values are reported as 0.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProcessGauge
 {
-    /// <summary>Reads some files of the kernel.</summary>
+    /// <summary>Returns the current resource usage. Reads files in <c>/proc</c>.</summary>
     public static FstProtocol.FsSystem Measure(string version, string engine)
     {
         using var self = Process.GetCurrentProcess();

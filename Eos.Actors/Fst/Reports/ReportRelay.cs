@@ -8,20 +8,20 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// Takes the reports of this node's filesystems to all views: to the one of this node at once, to the others by
-/// publish/subscribe, where one may be lost because the next follows. Subscriptions spread by gossip, so a node that
-/// has just joined would miss the first reports, and nobody could place a file until the next. So each view that is
-/// found gets the last reports directly, and those of each filesystem's start. Path: `/user/reports`.
+/// Forwards this node's filesystem reports to all views: directly to the local view, and by publish/subscribe to the
+/// others, where the next report replaces a lost one. Subscriptions spread by gossip, so a new node would miss the
+/// first reports and could not place files. Each newly found view therefore receives the latest reports directly, and
+/// also the reports of each filesystem's boot. Path: <c>/user/reports</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReportRelay : ReceiveActor, IWithTimers
 {
     public const string Name = "reports";
 
-    /// <summary>Every view subscribes to it.</summary>
+    /// <summary>The publish/subscribe topic that every view subscribes to.</summary>
     public const string Topic = "eos-fst-reports";
 
-    /// <summary>A member starts its view soon after it is up. One that takes longer has the gossip by then.</summary>
+    /// <summary>The max polls for a new member's view. A view that starts later is reached by gossip.</summary>
     private const int MaxPolls = 50;
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
@@ -77,7 +77,7 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
         _last[Sender] = report;
         if (before is null)
             Context.Watch(Sender);
-        // a filesystem says that it has no replica until its sweep has counted
+        // A filesystem reports zero replicas until its sweep has counted them.
         if (before?.Health.Boot != report.Health.Boot || (before.Usage.Replicas == 0 && report.Usage.Replicas > 0))
             foreach (var view in _views.Values)
                 view.Forward(report);

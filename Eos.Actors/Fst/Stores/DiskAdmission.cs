@@ -6,8 +6,8 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// Lets a disk serve only the metadata store that it belongs to, and writes the store's id into its label. The
-/// filesystem's actor calls it, and gets the results as messages.
+/// Admits a disk only to the metadata store that it belongs to, and writes the store's id into the disk's label. The
+/// filesystem actor calls this class and receives the results as messages.
 /// </summary>
 internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileIdGuard fileIds)
 {
@@ -20,14 +20,14 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     /// <summary>The store id in the label when it was last read or written.</summary>
     private volatile string? _labelled;
 
-    /// <summary>The label lacks the id of the present store, for example because the instance was upgraded.</summary>
+    /// <summary>Whether the label lacks the current store id, for example after an upgrade.</summary>
     public bool IsOutdated =>
         store.Format() >= Levels.VerifiedMetadata
         && (_labelled is null || _labelled != store.Id())
         && _following is not { IsCompleted: false };
 
-    /// <summary>Gives <see cref="Attached"/> or <see cref="Unchanged"/>.</summary>
-    /// <param name="attach">Attaches the disk, and gives <see cref="Attached"/>.</param>
+    /// <summary>Checks and attaches the disk. Returns <see cref="Attached"/> or <see cref="Unchanged"/>.</summary>
+    /// <param name="attach">Attaches the disk and returns <see cref="Attached"/>.</param>
     public Task<object> AttachAsync(FsIdentity identity, FilesystemEffect.Attach effect, Func<Task<object>> attach)
     {
         if (_attaching.GetValueOrDefault(effect) is { IsCompleted: false })
@@ -46,7 +46,7 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
         });
     }
 
-    /// <summary>For a disk that serves. Gives <see cref="Unchanged"/>, or a refused <see cref="Attached"/>.</summary>
+    /// <summary>Relabels an online disk. Returns <c>Unchanged</c>, or <c>Attached</c> with an error.</summary>
     public Task<object> FollowAsync(FsIdentity identity) =>
         _following = RunAsync(async () =>
         {
@@ -67,16 +67,16 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
         }
         catch (Exception e) when (e is EosException or AskTimeoutException or OperationCanceledException)
         {
-            return new Unchanged(); // the next report tries again
+            return new Unchanged(); // The next report retries.
         }
     }
 
-    /// <returns>The store id for the label; null: the format of the instance has none.</returns>
+    /// <summary>Checks the disk. Returns the store id for its label, or null if the format has none.</summary>
     private async Task<string?> CheckAsync(FsIdentity identity)
     {
         var (number, uuid) = disk.ReadLabel();
         if (uuid is not null && uuid != identity.Uuid)
-            return null; // attaching refuses the disk of another filesystem
+            return null; // The attach step rejects a disk of another filesystem.
 
         var label = StoreLabel.Read(disk);
         var id = store.Id();
@@ -86,7 +86,7 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
                 $"{disk.Root} belongs to another metadata store: restore that one ('eos restore'), or use an empty disk"
             );
 
-        // A store that is restored from before its upgrade takes its id back from the disks.
+        // A store that was restored from before its upgrade recovers its id from the disk labels.
         if (id is null && (label is not null || store.Format() >= Levels.VerifiedMetadata))
             id = await store.Rows.GetOrSetIdAsync(label?.Store ?? StoreId.CreateUpgraded());
         if (id is not null && label is null && !StoreId.IsUpgraded(id) && _registered != id)
@@ -111,10 +111,10 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
         }
         catch (DiskFault)
         {
-            // A full or read-only disk serves readers meanwhile, and the next report tries again.
+            // A full or read-only disk can still serve reads, and the next report retries.
         }
     }
 
-    /// <summary>The filesystem stays as it is.</summary>
+    /// <summary>The result that leaves the filesystem's state unchanged.</summary>
     public sealed record Unchanged;
 }

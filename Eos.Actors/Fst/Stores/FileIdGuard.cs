@@ -4,10 +4,8 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Fst;
 
-/// <summary>
-/// A metadata store that was rolled back does not know the newest files of a disk, and would use their ids again.
-/// </summary>
-/// <param name="find">Looks a file up in the index, which wakes no directory; null: there is no index.</param>
+/// <summary>Prevents a metadata store that was rolled back from reusing the ids of a disk's newest files.</summary>
+/// <param name="find">Looks up a file in the index without activating its directory. Null if there is no index.</param>
 internal sealed class FileIdGuard(
     IDisk disk,
     MetadataStore store,
@@ -15,12 +13,12 @@ internal sealed class FileIdGuard(
     Func<FileId, Task<DirectoryId?>>? find
 )
 {
-    /// <summary>Disks that are offline now may have higher ids.</summary>
+    /// <summary>The number of extra ids to reserve, because offline disks may have higher ids.</summary>
     private const ulong Margin = 1_000_000;
 
     private const ulong MaxFileId = 1UL << 59;
 
-    /// <summary>Reserves the ids of an attached disk, unless the store knows the highest of them.</summary>
+    /// <summary>Reserves the file ids of an attached disk, unless the store has the highest one.</summary>
     public async Task ProtectAsync(FsId fs)
     {
         if (FindHighest() is { } highest && !await IsKnownAsync(fs, highest))
@@ -37,7 +35,7 @@ internal sealed class FileIdGuard(
         return answer is Owned { Verdicts: [not (Ownership.Unknown or Ownership.Stranger)] };
     }
 
-    /// <summary>A binary search, because a disk lists its replicas only in ascending order.</summary>
+    /// <summary>Finds the highest file id by binary search, as a disk lists only in ascending order.</summary>
     private ReplicaRecord? FindHighest()
     {
         ReplicaRecord? highest = null;

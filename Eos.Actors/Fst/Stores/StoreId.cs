@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>The id of a metadata store, which its disks carry in their labels. A restore keeps it.</summary>
+/// <summary>Creates the id of a metadata store, which is stored in disk labels and survives restores.</summary>
 internal static class StoreId
 {
     /// <summary>The key of the id in the store's configuration.</summary>
@@ -10,10 +10,10 @@ internal static class StoreId
 
     private const string UpgradedPrefix = "upgraded-";
 
-    /// <summary>For a store that has had no disks yet.</summary>
+    /// <summary>Creates the id for a store that has never had disks.</summary>
     public static string CreateNew() => $"{OpSource.Fresh().Next().Client:n}";
 
-    /// <summary>For a store of an earlier format, whose disks may have labels without a store id.</summary>
+    /// <summary>Creates the id for an upgraded store, whose disks may have labels without a store id.</summary>
     public static string CreateUpgraded() => UpgradedPrefix + CreateNew();
 
     public static bool IsUpgraded(string id) => id.StartsWith(UpgradedPrefix, StringComparison.Ordinal);

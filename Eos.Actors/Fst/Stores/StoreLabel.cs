@@ -5,17 +5,17 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The file <c>.eosstore</c>: the metadata store that a disk belongs to, and a copy of its id and uuid, under one
-/// checksum. Its methods throw <see cref="DiskFault"/>.
+/// The file <c>.eosstore</c>, which holds the id of a disk's metadata store and a copy of the disk's fsid and uuid,
+/// with a checksum. Its methods throw <see cref="DiskFault"/>.
 /// </summary>
 internal sealed record StoreLabel(string Store, FsId Id, string Uuid)
 {
     private const string FileName = ".eosstore";
 
-    /// <summary>How far the store had come when the disk's node last started.</summary>
+    /// <summary>The position of the store when the disk's node last started.</summary>
     public StorePosition Position { get; init; }
 
-    /// <summary>Null: the file is missing or damaged.</summary>
+    /// <summary>Reads the label of a disk. Returns null if the file is missing or damaged.</summary>
     public static StoreLabel? Read(FolderDisk disk)
     {
         var bytes = DiskFault.Guard(() => disk.Volume.ReadFile(Path.Combine(disk.Root, FileName)));
@@ -47,9 +47,9 @@ internal sealed record StoreLabel(string Store, FsId Id, string Uuid)
     }
 }
 
-/// <summary>A point in the history of a metadata store. The default is before all others.</summary>
-/// <param name="Group">A hash of `eos.qdb.cluster`. A restore changes it, and begins another history.</param>
-/// <param name="Version">The version of the store's configuration, which each start of a node raises.</param>
+/// <summary>A point in the history of a metadata store. The default value precedes all others.</summary>
+/// <param name="Group">A hash of <c>eos.qdb.cluster</c>. A restore changes it and starts a new history.</param>
+/// <param name="Version">The version of the store's configuration, which each node start increments.</param>
 internal readonly record struct StorePosition(uint Group, ulong Version)
 {
     public static StorePosition Create(string cluster, ulong version) =>

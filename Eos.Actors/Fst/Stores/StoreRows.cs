@@ -6,8 +6,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Fst;
 
 /// <summary>
-/// What a metadata store records about itself and its disks. The rows lie beside the configuration, so `config reset`
-/// and `config load` leave them alone. All methods throw EAGAIN if the store does not answer.
+/// Reads and writes the metadata store's rows about itself and its disks. They are not part of the configuration, so
+/// <c>config reset</c> and <c>config load</c> keep them. All methods throw EAGAIN if the store does not respond.
 /// </summary>
 internal sealed class StoreRows(IInstanceBook book)
 {
@@ -15,12 +15,12 @@ internal sealed class StoreRows(IInstanceBook book)
 
     private const string DiskPrefix = "store.disk.";
 
-    /// <summary>Null: there is no such row.</summary>
+    /// <summary>Returns the value of a row, or null if the row does not exist.</summary>
     public async Task<string?> ReadAsync(string key) => (await ReadVersionedAsync(key)).Value;
 
     public async Task<ulong> ReadVersionAsync() => (await ReadVersionedAsync(StoreId.Row)).Version;
 
-    /// <summary>Gives the store this id unless it has one, and returns the id that it has then.</summary>
+    /// <summary>Sets the store's id unless it already has one, and returns the id in effect.</summary>
     public async Task<string> GetOrSetIdAsync(string id)
     {
         while (true)
@@ -35,9 +35,9 @@ internal sealed class StoreRows(IInstanceBook book)
     /// <summary>Records a disk before it is labelled, so that a lost label can be written again.</summary>
     public Task RegisterAsync(FsId id, string uuid) => WriteAsync(null, DiskPrefix + uuid, id.ToString());
 
-    /// <summary>Whether a labelled disk belongs to the store.</summary>
-    /// <param name="store">Null: the store has no id yet, or is restored from a time when it had none.</param>
-    /// <param name="label">Null: the disk has only its id and uuid.</param>
+    /// <summary>Checks whether a labelled disk belongs to the store.</summary>
+    /// <param name="store">The store id, or null if it has none yet or was restored from before it had one.</param>
+    /// <param name="label">The store label, or null if the disk has only its fsid and uuid.</param>
     public async Task<bool> OwnsAsync(string? store, StoreLabel? label, string uuid)
     {
         if (label is not null)
@@ -50,7 +50,7 @@ internal sealed class StoreRows(IInstanceBook book)
             ? (read.Version, rows.GetValueOrDefault(key))
             : throw Unanswered();
 
-    /// <summary>Changes nothing if the configuration has another version.</summary>
+    /// <summary>Writes a row. Does nothing if the configuration does not have the expected version.</summary>
     private async Task WriteAsync(ulong? version, string key, string value)
     {
         var changes = ImmutableSortedDictionary<string, string?>.Empty.Add(key, value);
@@ -62,10 +62,10 @@ internal sealed class StoreRows(IInstanceBook book)
     private static EosException Unanswered() => new(Errno.TryAgain, "the metadata store does not answer");
 }
 
-/// <summary>The metadata store, as the filesystems of a node need it.</summary>
-/// <param name="Id">Gives its id as last heard; null: it has none.</param>
-/// <param name="Format">Gives the format of the instance.</param>
-/// <param name="ReserveFileIds">Keeps all file ids up to this one from being used.</param>
+/// <summary>The parts of the metadata store that a node's filesystems use.</summary>
+/// <param name="Id">Returns the last known store id, or null if the store has none.</param>
+/// <param name="Format">Returns the format of the instance.</param>
+/// <param name="ReserveFileIds">Reserves all file ids up to the given one.</param>
 internal sealed record MetadataStore(
     StoreRows Rows,
     Func<string?> Id,
@@ -73,6 +73,6 @@ internal sealed record MetadataStore(
     Func<ulong, Task> ReserveFileIds
 )
 {
-    /// <summary>Goes into the labels, so that the next start notices a rollback.</summary>
+    /// <summary>The position that is written to disk labels, so that the next start detects a rollback.</summary>
     public StorePosition Position { get; init; }
 }

@@ -7,13 +7,13 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Tells which files from one number to another are on a filesystem.</summary>
+/// <summary>Returns the files in an id range that are located on a filesystem.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public delegate Task<IReadOnlySet<FileId>> ListFiles(FileId first, FileId last);
 
 /// <summary>
-/// Looks, in the background, for what earlier runs of a filesystem left. A child of the filesystem's actor; stops when
-/// nothing is in doubt.
+/// Scans a disk in the background for data left by earlier runs. It is a child of the filesystem actor, and stops when
+/// all findings are resolved.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SweepActor : ReceiveActor, IWithTimers
@@ -31,11 +31,11 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
     private int _jobs;
     private bool _isDone;
 
-    /// <param name="find">Which directory has a file now, by the index; null: there is no index.</param>
-    /// <param name="list">Files from one number to another that the index has on this filesystem; null: there is no
-    ///     index.</param>
-    /// <param name="session">Of the filesystem's actor; this one's operations are told apart by the other half of
-    ///     its bits.</param>
+    /// <param name="find">Looks up a file's current directory in the index. Null if there is no index.</param>
+    /// <param name="list">Lists the indexed files of this filesystem in an id range. Null if there is no index.</param>
+    /// <param name="session">
+    /// The filesystem actor's session id. The sweep inverts its bits to get distinct operation ids.
+    /// </param>
     public SweepActor(
         IDisk disk,
         ICanTell directories,
@@ -94,7 +94,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         Receive<Located>(x => Take(SweepRules.OnOwned(_state, x.Answer, fs, _session, x.Found)));
         Receive<NotLocated>(x =>
             Context.GetLogger().Warning("sweep of filesystem {0}: where files are is not known yet: {1}", fs, x.Why)
-        ); // the question is repeated
+        ); // The query is retried.
         Receive<Tick>(_ => Take(SweepRules.OnTick(_state, fs, clock.Now, settings)));
         Receive<SweepEffect>(_ => JobEnded());
         Receive<Refusal>(refusal =>
@@ -196,7 +196,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         StopAfterJobs();
     }
 
-    /// <summary>What jobs have to say comes in any order; whoever stops with the last one loses nothing.</summary>
+    /// <summary>Stops the actor after the last job, so that no result is lost whatever their order.</summary>
     private void StopAfterJobs()
     {
         if (_isDone && _jobs == 0)

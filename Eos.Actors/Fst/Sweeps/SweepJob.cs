@@ -1,6 +1,6 @@
 namespace Eos.Fst;
 
-/// <summary>What a sweep does on its disk, and what of a folder it leaves alone.</summary>
+/// <summary>Runs a sweep's disk operations, and filters out data that is in use.</summary>
 internal static class SweepJob
 {
     public static SweepEffect Run(SweepEffect effect, IDisk disk)
@@ -22,8 +22,8 @@ internal static class SweepJob
     }
 
     /// <summary>
-    /// What the log says of replicas that nobody has claimed. Those that were deleted while the sweep asked about them
-    /// don't count. Null: none is left.
+    /// Returns the log message about unclaimed replicas, or null if there are none. Replicas that were deleted while
+    /// the sweep queried their directory are not counted.
     /// </summary>
     public static string? DescribeUnclaimed(SweepState s, IDisk disk)
     {
@@ -43,7 +43,7 @@ internal static class SweepJob
     public static FilesystemProtocol.AskIdle AskIdle(FoundFolder folder) =>
         new([.. folder.Partial, .. folder.Complete.Concat(folder.Kept).Select(HeldOf)]);
 
-    /// <summary>The folder without what transfers of now use.</summary>
+    /// <summary>Returns the folder's contents without the data that running transfers use.</summary>
     public static FoundFolder Only(FoundFolder folder, FilesystemProtocol.Idle answer)
     {
         var idle = answer.Opens.ToHashSet();

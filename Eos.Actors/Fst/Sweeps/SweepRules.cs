@@ -8,7 +8,7 @@ namespace Eos.Fst;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record SweepEffect
 {
-    /// <summary>Read the next folder of the mount.</summary>
+    /// <summary>Reads the next folder of the mount.</summary>
     public sealed record ReadFolder : SweepEffect;
 
     public sealed record SetAside(ImmutableArray<string> Paths) : SweepEffect;
@@ -18,12 +18,12 @@ public abstract record SweepEffect
 
     public sealed record Keep(ImmutableArray<FstProtocol.Held> Opens) : SweepEffect;
 
-    /// <summary>The filesystem's actor does it: it knows which files are being made again.</summary>
+    /// <summary>Delegates a deletion to the filesystem actor, which tracks the files being recreated.</summary>
     public sealed record Delete(FilesystemProtocol.Unwanted Found) : SweepEffect;
 
     public sealed record Ask(FstProtocol.WhoOwns Question) : SweepEffect;
 
-    /// <summary>Nobody is left to commit this open: it ends now, and not when its time is out.</summary>
+    /// <summary>Ends an open that has no writer left, instead of waiting for it to expire.</summary>
     public sealed record Abandon(FstProtocol.AbandonOpen Open) : SweepEffect;
 
     public sealed record Tell(FilesystemProtocol.Swept Message) : SweepEffect;
@@ -32,20 +32,19 @@ public abstract record SweepEffect
 }
 
 /// <summary>
-/// The sweep at start: reads folder after folder, removes uploads that were cut off, and asks directories about what
-/// the index does not have on this filesystem, a bounded number of questions at a time. Nothing is deleted without the
-/// word of a directory that knows it. Pure.
+/// Implements the startup sweep: reads each folder, removes interrupted uploads, and queries directories, with bounded
+/// concurrency, about replicas that the index does not list for this filesystem. A replica is deleted only if its
+/// directory confirms it. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SweepRules
 {
     private const int MaxUnclaimed = 10_000;
 
-    /// <summary>
-    /// What was found in a folder, without what transfers of now use; null: there are no more folders.
-    /// </summary>
-    /// <param name="listed">Files that the index has on this filesystem: no directory needs to wake for them. None
-    ///     where there is no index.</param>
+    /// <summary>Handles a folder's contents, minus data in use. A null folder ends the scan.</summary>
+    /// <param name="listed">
+    /// The files that the index lists for this filesystem, which need no directory query. Empty if there is no index.
+    /// </param>
     public static (SweepState State, ImmutableArray<SweepEffect> Effects) OnFolder(
         SweepState s,
         FoundFolder? folder,
@@ -92,13 +91,13 @@ public static class SweepRules
     }
 
     /// <summary>
-    /// A directory has spoken. An upload of an earlier run that could still be committed is abandoned, since nobody
-    /// will: asked again, the directory has either accepted a commit that came before, or knows nothing of it. A file
-    /// that the directory does not know may have been renamed away since: the directory that has it now is asked. An
-    /// answer that does not match its question is ignored.
+    /// Handles a directory's reply, unless it does not match its query. An upload of an earlier run that could still be
+    /// committed is abandoned, since it has no writer; the next query then shows whether an earlier commit was
+    /// accepted. A file unknown to the directory may have been renamed, so its current directory is queried.
     /// </summary>
-    /// <param name="found">Where files are now that are <see cref="Unsure"/>, by the index; what is not in it is
-    ///     nowhere.</param>
+    /// <param name="found">
+    /// The current directories of the <see cref="Unsure"/> files, from the index. Other files do not exist.
+    /// </param>
     public static (SweepState State, ImmutableArray<SweepEffect> Effects) OnOwned(
         SweepState s,
         FstProtocol.Owned answer,
@@ -186,7 +185,7 @@ public static class SweepRules
         bool IsKnown((Suspect Suspect, FstProtocol.Ownership Verdict) judged) =>
             judged.Verdict == FstProtocol.Ownership.Unknown && found.ContainsKey(judged.Suspect.File);
 
-        // A crash can leave the copies of an acknowledged upload unsettled, and a salvage lists only kept ones.
+        // A crash can leave an acknowledged upload's copies unfinalized, and a salvage lists only finalized ones.
         bool IsForgotten((Suspect Suspect, FstProtocol.Ownership Verdict) judged) =>
             answer.IsAfterRestore
             && judged
@@ -201,7 +200,7 @@ public static class SweepRules
             found[suspect.File] == answer.Directory && (!suspect.Complete || suspect.IsUpdate);
     }
 
-    /// <summary>Files that a directory has said to know nothing of.</summary>
+    /// <summary>Returns the files that a directory has reported as unknown.</summary>
     public static ImmutableArray<FileId> Unsure(SweepState s, FstProtocol.Owned answer) =>
         s.Asked.TryGetValue(answer.Asked, out var question)
             ?
@@ -213,9 +212,7 @@ public static class SweepRules
             ]
             : [];
 
-    /// <summary>
-    /// Asks as many questions as may be on their way, reads on when few are left, and says when all is seen.
-    /// </summary>
+    /// <summary>Sends queries up to the limit, reads the next folder if none wait, and reports the end.</summary>
     public static (SweepState State, ImmutableArray<SweepEffect> Effects) GoOn(
         SweepState s,
         FsId fs,
@@ -253,7 +250,7 @@ public static class SweepRules
         return (s with { Told = true }, effects.ToImmutable());
     }
 
-    /// <summary>Time has passed: repeats unanswered questions and takes up what was put off.</summary>
+    /// <summary>Resends unanswered queries and requeues the postponed ones.</summary>
     public static (SweepState State, ImmutableArray<SweepEffect> Effects) OnTick(
         SweepState s,
         FsId fs,
@@ -295,9 +292,7 @@ public static class SweepRules
     private static FstProtocol.WhoOwns Message(OpId op, Question question, FsId fs) =>
         new(question.Directory, op, fs, [.. question.Suspects.Select(suspect => suspect.Held)]);
 
-    /// <summary>
-    /// A copy that was refused is judged as an update is: it stays only if it has the file's present bytes.
-    /// </summary>
+    /// <summary>Treats a rejected copy as an update, which is kept only if it has the current data.</summary>
     private static Suspect ByVersion(Suspect suspect) => suspect with { IsUpdate = true };
 
     private static Suspect ToSuspect(ReplicaRecord record, bool complete) =>

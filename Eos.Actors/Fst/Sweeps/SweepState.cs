@@ -4,24 +4,22 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>A replica that the sweep wants to know the owner of.</summary>
-/// <param name="Complete">Not kept yet: an upload whose end was not seen.</param>
+/// <summary>A replica whose ownership the sweep must check.</summary>
+/// <param name="Complete">Whether this is a complete upload that was never finalized.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Suspect(FileId File, OpenId Open, DirectoryId Directory, bool Complete)
 {
-    /// <summary>Changes to bytes that are here anyway.</summary>
+    /// <summary>Whether the data is an update to a file that already has data on this disk.</summary>
     public bool IsUpdate { get; init; }
 
     public FstProtocol.Held Held => new(File, Open) { IsUpdate = IsUpdate };
 }
 
-/// <summary>A question on its way: to whom, about what, and when it was last sent.</summary>
+/// <summary>An ownership query to a directory, with the time at which it was last sent.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Question(DirectoryId Directory, ImmutableArray<Suspect> Suspects, Instant Sent);
 
-/// <summary>
-/// How far a sweep is. <paramref name="Later"/>: opens that may still be committed, to be asked about again.
-/// </summary>
+/// <summary>A sweep's progress. <c>Later</c> holds opens that may still commit, to be queried again.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SweepState(
     ImmutableQueue<Question> Waiting,
@@ -34,7 +32,7 @@ public sealed record SweepState(
     ulong Operations
 )
 {
-    /// <summary>The first that are counted as unclaimed, and whether their directories were never made.</summary>
+    /// <summary>The first unclaimed replicas, each with a flag that its directory never existed.</summary>
     internal ImmutableList<(Suspect Suspect, bool IsStranger)> Unclaimed { get; init; } = [];
 
     public static readonly SweepState Empty = new(

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Eos.Fst;
 
-/// <summary>What Linux counts of the device below a mount (Documentation/block/stat.rst).</summary>
+/// <summary>Reads Linux's statistics for a mount's block device (Documentation/block/stat.rst).</summary>
 internal static class BlockDevice
 {
     private const int DeviceField = 2,
         MountField = 4,
         BusyField = 9;
 
-    /// <summary>Time that the device had requests in flight; zero for a mount without a device.</summary>
+    /// <summary>Returns the total time the device had requests in flight, or zero without a device.</summary>
     public static TimeSpan Busy(string path)
     {
         var device = File.ReadLines("/proc/self/mountinfo")

@@ -3,15 +3,15 @@ using Eos.Kernel;
 namespace Eos.Fst;
 
 /// <summary>
-/// The calls of the operating system by which a mount is used; the simulation has its own. Failures are the exceptions
-/// of <see cref="File"/>. Safe for concurrent use.
+/// Abstracts the system calls on a mount, so that simulations can replace them. Methods throw the same exceptions as
+/// <see cref="File"/>. Thread-safe.
 /// </summary>
 internal interface IVolume
 {
-    /// <summary>Changes when the machine starts: then what was not synced may be lost.</summary>
+    /// <summary>The boot id of the machine. After it changes, unsynced data may have been lost.</summary>
     Guid Boot { get; }
 
-    /// <param name="isExclusive">Fails while another has it open, and keeps others out.</param>
+    /// <param name="isExclusive">Whether to lock the file. Fails if the file is already open.</param>
     IVolumeFile Open(
         string path,
         FileMode mode,
@@ -20,32 +20,31 @@ internal interface IVolume
         FileOptions options = FileOptions.None
     );
 
-    /// <param name="creates">Else ENOENT if it is not there.</param>
+    /// <param name="creates">Whether to create a missing file instead of failing with ENOENT.</param>
     IRowFile OpenRows(string path, bool creates) => SqliteRowFile.Open(path, creates);
 
-    /// <summary>Removes a file of rows, with what it has beside it.</summary>
+    /// <summary>Removes a row file and its journal.</summary>
     void RemoveRows(string path)
     {
         Remove(path + SqliteRowFile.JournalSuffix);
         Remove(path);
     }
 
-    /// <summary>Of a file or folder. False only if it is known not to be there.</summary>
+    /// <summary>Checks for a file or folder. Returns false only if the path certainly does not exist.</summary>
     bool Exists(string path);
 
-    /// <summary>The names of the files and folders in a folder.</summary>
     IEnumerable<(string Name, bool IsFolder)> List(string folder);
 
-    /// <summary>Null: it is not there.</summary>
+    /// <summary>Returns the contents of a file, or null if it does not exist.</summary>
     byte[]? ReadFile(string path);
 
     /// <inheritdoc cref="StableStorage.WriteFile"/>
     void WriteFile(string path, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Takes the place of a file of that name.</summary>
+    /// <summary>Renames a file, replacing any file at the destination.</summary>
     void Move(string from, string to);
 
-    /// <summary>Nothing if it is not there.</summary>
+    /// <summary>Removes a file, if it exists.</summary>
     void Remove(string path);
 
     /// <inheritdoc cref="StableStorage.CreateFolder"/>
@@ -57,25 +56,25 @@ internal interface IVolume
     /// <inheritdoc cref="StableStorage.Forget"/>
     void Forget(string path);
 
-    /// <summary>When a file was last written; long ago if it is not there.</summary>
+    /// <summary>Returns the last write time of a file, or a time long ago if it does not exist.</summary>
     Instant ChangedAt(string path);
 
-    /// <summary>The file counts as written now.</summary>
+    /// <summary>Sets the last write time of a file to now.</summary>
     void Touch(string path);
 
-    /// <summary>Keeps other users of the machine out, where the volume has users and allows it.</summary>
+    /// <summary>Denies access to other users of the machine, if the volume supports that.</summary>
     void CloseToOthers(string root) { }
 
     DiskSpace Measure(string root);
 
-    /// <summary>Cheaper than <see cref="Measure"/>: the free bytes, and a number that tells devices apart.</summary>
+    /// <summary>Returns the free bytes and a device id. Cheaper than <see cref="Measure"/>.</summary>
     (ulong Free, ulong Device) FindRoom(string root);
 }
 
-/// <summary>Bytes of which nothing else is known.</summary>
+/// <summary>A source of raw bytes, without length or metadata.</summary>
 internal interface IBareBytes : IDisposable
 {
-    /// <summary>0 at the end.</summary>
+    /// <summary>Reads from an offset. Returns the number of bytes read, or 0 at the end.</summary>
     int Read(Span<byte> into, long at);
 }
 
@@ -86,26 +85,24 @@ internal interface IVolumeFile : IBareBytes
 
     void Write(ReadOnlySpan<byte> bytes, long at);
 
-    /// <summary>Writes the pieces, one behind the other.</summary>
+    /// <summary>Writes the buffers consecutively, starting at an offset.</summary>
     void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at);
 
-    /// <summary>Space that is reserved beyond the length is given back.</summary>
+    /// <summary>Sets the length, and releases any space that is reserved beyond it.</summary>
     void SetLength(long length);
 
     /// <inheritdoc cref="StableStorage.FlushFile"/>
     void Sync();
 
-    /// <summary>Reserves space without changing the length. False where the file system cannot.</summary>
+    /// <summary>Reserves space without changing the length. Returns false if that is not supported.</summary>
     bool Reserve(long at, long length);
 
-    /// <summary>Gives back the space of bytes that nobody reads any more, where the file system can.</summary>
+    /// <summary>Releases the space of an unused byte range, if the file system supports that.</summary>
     void Free(long at, long length);
 
-    /// <summary>
-    /// Has all bytes of another file at an offset, without writing them again. False where the file system cannot.
-    /// </summary>
+    /// <summary>Clones another file's contents to an offset. Returns false if that is not supported.</summary>
     bool TryShare(IVolumeFile source, long at) => false;
 
-    /// <summary>Has these bytes written out soon, so that a sync has little left to do.</summary>
+    /// <summary>Starts writeback of a byte range, so that a later sync has little left to do.</summary>
     void StartWriteBack(long at, long length);
 }

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
-/// <summary>The files of this machine.</summary>
+/// <summary>The volume that uses this machine's real file systems.</summary>
 internal sealed class LocalVolume : IVolume
 {
     private const string BootFile = "/proc/sys/kernel/random/boot_id";
@@ -16,7 +16,7 @@ internal sealed class LocalVolume : IVolume
 
     public static LocalVolume Instance { get; } = new();
 
-    /// <summary>Where the system does not say, each start of the process counts as one of the machine.</summary>
+    /// <summary>The kernel's boot id. Without one, every process start counts as a reboot.</summary>
     public Guid Boot { get; } =
         File.Exists(BootFile) ? Guid.Parse(File.ReadAllText(BootFile)) : OpSource.Fresh().Next().Client;
 
@@ -59,7 +59,7 @@ internal sealed class LocalVolume : IVolume
         }
         catch (DirectoryNotFoundException)
         {
-            // what is not there needs no removing
+            // The folder does not exist, so there is nothing to remove.
         }
     }
 
@@ -170,7 +170,7 @@ internal sealed class LocalVolume : IVolume
 
         private Activity? Trace(string name) => Traces.BeginStep(name)?.SetTag("file.path", path);
 
-        /// <param name="failure">What .NET makes of EFBIG.</param>
+        /// <param name="failure">The exception that .NET throws for EFBIG.</param>
         private static DiskFault TooLarge(ArgumentOutOfRangeException failure) =>
             new(Errno.FileTooLarge, "the disk's file system takes no file of this size", failure);
     }

@@ -5,9 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Eos.Fst;
 
-/// <summary>
-/// The few calls of the C library that .NET does not offer: reserving space, inode counts.
-/// </summary>
+/// <summary>Wraps C library calls that .NET does not offer, such as <c>fallocate</c> and <c>statvfs</c>.</summary>
 [SupportedOSPlatform("linux")]
 internal static partial class Posix
 {
@@ -15,7 +13,7 @@ internal static partial class Posix
     private const int PunchHole = 2;
     private const nuint CloneRange = 0x4020940d;
 
-    /// <summary>Reserves disk space without changing the length. False where the filesystem cannot.</summary>
+    /// <summary>Reserves disk space without changing the length. Returns false if not supported.</summary>
     public static bool Reserve(SafeFileHandle file, long offset, long length)
     {
         if (fallocate(file, KeepSize, offset, length) == 0)
@@ -26,14 +24,14 @@ internal static partial class Posix
         throw new DiskFault(error, "no room for the file");
     }
 
-    /// <summary>Gives the space of these bytes back. Nothing where the filesystem cannot.</summary>
+    /// <summary>Punches a hole in a file. Does nothing if the file system does not support that.</summary>
     public static void Free(SafeFileHandle file, long offset, long length) =>
         _ = fallocate(file, KeepSize | PunchHole, offset, length);
 
-    /// <summary>Shares the extents of a whole file, as XFS and Btrfs can at the beginning of a block.</summary>
+    /// <summary>Clones the extents of a whole file. XFS and Btrfs support this at block boundaries.</summary>
     public static unsafe bool Clone(SafeFileHandle source, SafeFileHandle target, long offset)
     {
-        // struct file_clone_range: the source, its offset, the length (0: all), the target's offset
+        // The fields of struct file_clone_range: source, source offset, length (0 for all), target offset.
         var range = stackalloc long[] { source.DangerousGetHandle(), 0, 0, offset };
         var isShared = ioctl(target, CloneRange, range) == 0;
         GC.KeepAlive(source);
@@ -41,8 +39,8 @@ internal static partial class Posix
     }
 
     /// <summary>
-    /// Block size, blocks, blocks free to us, inodes, inodes free, and a number of the filesystem, which few others
-    /// have.
+    /// Returns the block size, the total and available blocks, the total and free inodes, and a file system id that is
+    /// usually unique.
     /// </summary>
     public static unsafe (
         ulong Unit,
@@ -54,13 +52,13 @@ internal static partial class Posix
         bool IsReadOnly
     ) StatFilesystem(string path)
     {
-        var args = stackalloc ulong[32]; // struct statvfs: eleven words and a little more on 64-bit Linux
+        var args = stackalloc ulong[32]; // struct statvfs: a little over eleven words on 64-bit Linux
         if (statvfs(path, args) != 0)
             throw Fault(path);
         return (args[1], args[2], args[4], args[5], args[6], args[8], (args[9] & 1) != 0);
     }
 
-    /// <summary>Unlike <see cref="File.Exists"/>, it does not take a failure of the disk for a no.</summary>
+    /// <summary>Checks whether a path exists. Unlike <see cref="File.Exists"/>, throws on disk errors.</summary>
     public static bool Exists(string path)
     {
         if (access(path, 0) == 0)

@@ -2,21 +2,21 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>A file of values that are sorted by their numbers. Failures are disk faults. Not thread-safe.</summary>
+/// <summary>A file of values sorted by integer key. Methods throw <c>DiskFault</c>. Not thread-safe.</summary>
 internal interface IRowFile : IDisposable
 {
-    /// <summary>The failure of a file that is not what was written.</summary>
+    /// <summary>Creates the error for a corrupt file.</summary>
     static DiskFault Damage(string text) => new(Errno.InputOutput, text) { IsDamage = true };
 
     byte[]? Find(long key);
 
-    /// <summary>The first rows between two keys, in order.</summary>
+    /// <summary>Returns the first rows strictly between two keys, in key order.</summary>
     List<(long Key, byte[] Value)> Read(long after, long before, int max);
 
-    /// <summary>The rows before and after a key that has none.</summary>
+    /// <summary>Returns the nearest rows before and after a key that has no row.</summary>
     List<(long Key, byte[] Value)> ReadNeighbours(long key);
 
-    /// <summary>Changes all or none, on stable storage when it returns. A value of null removes its row.</summary>
+    /// <summary>Applies all changes atomically and durably. A null value removes its row.</summary>
     void Write(IReadOnlyList<(long Key, byte[]? Value)> rows);
 }
 
@@ -25,16 +25,16 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
 {
     public const string JournalSuffix = "-journal";
 
-    /// <summary>The statements are constant, so they fail with this only if the schema is damaged.</summary>
+    /// <summary>SQLITE_ERROR. The statements are constant, so it can only mean a damaged schema.</summary>
     private const int SqlError = 1;
 
     private const int CannotOpen = 14,
         ReadOnly = 8;
 
-    /// <summary>For the filesystem that had the disk before to close it.</summary>
+    /// <summary>How long to wait for the disk's previous filesystem actor to close the file.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>ENOENT if it is not there, unless it is created.</summary>
+    /// <summary>Opens a row file. Fails with ENOENT if it is missing and <c>creates</c> is false.</summary>
     public static SqliteRowFile Open(string path, bool creates) => Guarded(path, () =>
         {
             var file = SqliteFile.Open(path, creates, Timeout);
@@ -87,7 +87,7 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
             }
         });
 
-    /// <remarks>After a failure the file is closed, which takes the changes back.</remarks>
+    /// <remarks>After a failure, the file is closed, which rolls back the changes.</remarks>
     public void Write(IReadOnlyList<(long Key, byte[]? Value)> rows) => Guarded(file.Path, () =>
         {
             file.Run("BEGIN IMMEDIATE");
@@ -115,7 +115,7 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
                 _ when failure.IsFull => Errno.NoSpace,
                 _ when failure.IsBusy => Errno.TryAgain,
                 ReadOnly => Errno.ReadOnly,
-                CannotOpen => File.Exists(path) ? Errno.TryAgain : Errno.NoEntry, // the process has no more handles
+                CannotOpen => File.Exists(path) ? Errno.TryAgain : Errno.NoEntry, // out of file descriptors
                 _ => Errno.InputOutput,
             };
             var isDamage = failure.IsDamage || (failure.Code & 0xff) == SqlError;

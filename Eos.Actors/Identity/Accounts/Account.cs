@@ -3,7 +3,7 @@ using Eos.Api;
 
 namespace Eos.Identity;
 
-/// <summary>A user that the instance stores. The row of a removed user stays, so its uid is never reused.</summary>
+/// <summary>A user stored by the instance. A removed user's row is kept, so the uid is never reused.</summary>
 internal sealed record Account(string Name, uint Uid, uint Gid)
 {
     public string Home { get; init; } = "";
@@ -12,25 +12,25 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
 
     public bool IsRemoved { get; init; }
 
-    /// <summary>The primary group is the user's own, and has the user's name.</summary>
+    /// <summary>Whether the primary group is a private group with the user's name.</summary>
     public bool HasOwnGroup { get; init; }
 
-    /// <summary>The slow hash of the chosen password. Empty: there is none.</summary>
+    /// <summary>The slow hash of the user's password, or empty if there is none.</summary>
     public string PasswordHash { get; init; } = "";
 
-    /// <summary>What the code of the open invitation is derived from. Empty: there is none.</summary>
+    /// <summary>The seed of the pending invitation's code, or empty if there is none.</summary>
     public string Invitation { get; init; } = "";
 
-    /// <summary>Seconds since 1970.</summary>
+    /// <summary>The expiry time of the invitation, in Unix seconds.</summary>
     public long InvitationExpires { get; init; }
 
-    /// <summary>The verified address by which the first single sign-on finds the user.</summary>
+    /// <summary>The verified email address that matches the first single sign-on to this user.</summary>
     public string Email { get; init; } = "";
 
-    /// <summary>`ISSUER#SUBJECT` of the single sign-on identity. Empty: none is bound.</summary>
+    /// <summary>The bound single sign-on identity as <c>ISSUER#SUBJECT</c>, or empty if there is none.</summary>
     public string Subject { get; init; } = "";
 
-    /// <summary>When that identity was bound, which tells its bindings apart.</summary>
+    /// <summary>The time at which <see cref="Subject"/> was bound, which distinguishes its bindings.</summary>
     public long BoundAt { get; init; }
 
     public Account WithoutCredentials() => this with { PasswordHash = "", Invitation = "", Subject = "", Email = "" };
@@ -42,7 +42,7 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     public string SubjectId() => $"{CredentialIds.SingleSignOn}{Passwords.DigestOf($"{Subject} {BoundAt}")[..12]}";
 }
 
-/// <summary>A group that the instance stores.</summary>
+/// <summary>A group stored by the instance.</summary>
 internal sealed record Team(string Name, uint Gid, ImmutableArray<uint> Members)
 {
     public string Directory { get; init; } = "";
@@ -50,10 +50,10 @@ internal sealed record Team(string Name, uint Gid, ImmutableArray<uint> Members)
     public bool IsRemoved { get; init; }
 }
 
-/// <summary>What `eos login` has stored on one machine. Times are seconds since 1970.</summary>
+/// <summary>A credential that <c>eos login</c> has stored on one machine. Times are Unix seconds.</summary>
 internal sealed record StoredLogin(uint Uid, uint Gid, string Digest, long Created, long Expires, string Label)
 {
-    /// <summary>A login that is not used for so long ends.</summary>
+    /// <summary>The idle time after which a login expires, in seconds.</summary>
     public const long LifeSeconds = 30 * 86_400;
 
     public const string Ended = "the login has ended: run 'eos login' again";

@@ -7,10 +7,10 @@ using Eos.Instance;
 
 namespace Eos.Identity;
 
-/// <summary>The users, teams and logins of one state of the instance. Immutable.</summary>
+/// <summary>The users, teams and logins in one version of the instance configuration. Immutable.</summary>
 internal sealed class AccountTable
 {
-    /// <summary>Users and teams get their ids from here on, above those of the system's accounts.</summary>
+    /// <summary>The first id for users and teams. It is above the ids of system accounts.</summary>
     public const uint FirstId = 70_000;
 
     public const string LoginSection = InstanceState.AccountPrefix + "login";
@@ -52,7 +52,7 @@ internal sealed class AccountTable
 
     public FrozenDictionary<string, StoredLogin> Logins { get; }
 
-    /// <summary>Users and teams, the removed ones included.</summary>
+    /// <summary>The number of users and teams, including removed ones.</summary>
     public int Count => _users.Count + _teams.Count;
 
     public static AccountTable Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
@@ -67,12 +67,12 @@ internal sealed class AccountTable
 
     public Account? User(string name) => _userNames.GetValueOrDefault(name);
 
-    /// <summary>Also finds a removed user.</summary>
+    /// <summary>Returns the user with this uid, even if the user was removed.</summary>
     public Account? User(uint uid) => _users.GetValueOrDefault(uid);
 
     public Team? Team(string name) => _teamNames.GetValueOrDefault(name);
 
-    /// <summary>Whether a removed user or team had the name.</summary>
+    /// <summary>Checks whether a removed user or team had this name.</summary>
     public bool WasUsed(string name) =>
         _users.Values.Any(user => user.IsRemoved && user.Name == name)
         || _teams.Values.Any(team => team.IsRemoved && team.Name == name);
@@ -85,8 +85,8 @@ internal sealed class AccountTable
 
     public ImmutableArray<uint> TeamsOf(uint uid) => [.. _memberships[uid]];
 
-    /// <summary>The lowest id that was never given out.</summary>
-    /// <param name="isTaken">Whether the system uses an id.</param>
+    /// <summary>Returns the lowest id that was never assigned.</summary>
+    /// <param name="isTaken">Checks whether a system account uses an id.</param>
     public uint NextId(Predicate<uint> isTaken)
     {
         var id = FirstId;

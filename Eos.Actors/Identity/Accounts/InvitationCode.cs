@@ -8,7 +8,7 @@ using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>The code in an invitation link: `UID.SIGNATURE`. It is derived, so no row holds a secret.</summary>
+/// <summary>The code in an invitation link, <c>UID.SIGNATURE</c>. It is derived, so no secret is stored.</summary>
 internal static class InvitationCode
 {
     public const long LifeSeconds = 7 * 86_400;
@@ -19,7 +19,7 @@ internal static class InvitationCode
         return $"{user.Uid}.{Base64Url.EncodeToString(HMACSHA256.HashData(key.Secret.AsSpan(), text).AsSpan(0, 18))}";
     }
 
-    /// <summary>The user whose open invitation it is. Null: it is wrong, used or expired.</summary>
+    /// <summary>Returns the invited user, or null if the code is invalid, used or expired.</summary>
     public static Account? Open(string code, AccountTable accounts, CapabilityKeys keys, Instant now) =>
         uint.TryParse(code.Split('.')[0], CultureInfo.InvariantCulture, out var uid)
         && accounts.User(uid) is { Invitation.Length: > 0 } user

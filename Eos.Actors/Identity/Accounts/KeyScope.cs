@@ -3,17 +3,17 @@ using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>What an S3 key may do of what its user may.</summary>
-/// <param name="Bucket">Empty: all buckets.</param>
-/// <param name="Prefix">What the keys of its objects begin with.</param>
-/// <param name="Expires">Seconds since 1970. 0: never.</param>
+/// <summary>Restricts an S3 key to a subset of its user's rights.</summary>
+/// <param name="Bucket">The allowed bucket, or empty for all buckets.</param>
+/// <param name="Prefix">The prefix that object keys must have.</param>
+/// <param name="Expires">The expiry time in Unix seconds, or 0 for never.</param>
 internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, long Expires)
 {
     public static readonly KeyScope Unlimited = new("", "", false, 0);
 
     private const int MaxLength = 1024;
 
-    /// <summary>From the options of `s3 key add`. Null: they contradict each other.</summary>
+    /// <summary>Reads the options of <c>s3 key add</c>. Returns null if they are invalid or inconsistent.</summary>
     public static KeyScope? Read(IReadOnlyDictionary<string, string> options, Instant now)
     {
         var (bucket, prefix) = (options.GetValueOrDefault("bucket", ""), options.GetValueOrDefault("prefix", ""));
@@ -27,7 +27,7 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
             : null;
     }
 
-    /// <summary>Reads the fields of <see cref="Write"/>.</summary>
+    /// <summary>Parses the fields that <see cref="Write"/> produces.</summary>
     public static KeyScope Parse(string[] fields) =>
         fields is [var access, var expires, var place] && place.Split('/', 2) is [var bucket, var prefix]
             ? new(

@@ -5,10 +5,10 @@ using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>The prefixes of credential ids, one for each kind.</summary>
+/// <summary>The prefix of each kind of credential id.</summary>
 internal static class CredentialIds
 {
-    /// <summary>`user:UID.N` stands for all credentials of a user. Revoking them all raises N.</summary>
+    /// <summary><c>user:UID.N</c> stands for all credentials of a user. Revoking them all increments N.</summary>
     public const string User = "user:";
 
     public const string Account = "account:",
@@ -21,15 +21,15 @@ internal static class CredentialIds
 }
 
 /// <summary>
-/// The ids of the credentials that an identity was derived from, with blanks between. Tokens, macaroons and handles
-/// carry theirs, and stored credentials have a row. An identity ends as soon as one of its ids is revoked. Pure.
+/// Handles lineages: the space-separated ids of the credentials that an identity derives from. Revoking any of them
+/// ends the identity. Tokens, macaroons and handles carry their lineage; stored credentials have a row. Pure.
 /// </summary>
 internal static class Lineage
 {
-    /// <summary>The lineage of each stored credential, by its id.</summary>
+    /// <summary>The section that maps the id of each stored credential to its lineage.</summary>
     public const string OriginSection = InstanceState.AccountPrefix + "origin";
 
-    /// <summary>The uid by each revoked id, and N by `user:UID`.</summary>
+    /// <summary>The section that maps each revoked id to its uid, and <c>user:UID</c> to its generation.</summary>
     public const string RevokedSection = InstanceState.AccountPrefix + "revoked";
 
     public static readonly Refusal Disabled = new(Errno.AccessDenied, "the user is disabled or removed");
@@ -45,17 +45,17 @@ internal static class Lineage
     public static string Join(params IEnumerable<string> lineages) =>
         string.Join(' ', lineages.SelectMany(one => Ids(one)).Distinct());
 
-    /// <summary>The id of a user's credentials as of now.</summary>
+    /// <summary>Returns the id of the current generation of a user's credentials.</summary>
     public static string OfUser(uint uid, InstanceState instance) => OfUser(uid, GenerationOf(uid, instance));
 
-    /// <summary>Generation 0 is that of credentials which do not record their lineage.</summary>
+    /// <summary>Returns the id of a generation. Credentials without a lineage belong to generation 0.</summary>
     public static string OfUser(uint uid, ulong generation = 0) => $"{CredentialIds.User}{uid}.{generation}";
 
-    /// <summary>The lineage of what a caller creates for a user.</summary>
+    /// <summary>Returns the lineage of a credential that a caller creates for a user.</summary>
     public static string Derive(VirtualIdentity who, uint uid, InstanceState instance) =>
         Join(who.Lineage, OfUser(uid, instance));
 
-    /// <summary>The lineage of who presents a stored credential.</summary>
+    /// <summary>Returns the lineage of a caller that presents a stored credential.</summary>
     public static string OfStored(string id, uint uid, InstanceState instance) =>
         Join(instance[OriginSection, id] ?? OfUser(uid), id);
 
@@ -64,7 +64,7 @@ internal static class Lineage
             ? ulong.Parse(text, CultureInfo.InvariantCulture)
             : 0;
 
-    /// <summary>Null: every credential in it still counts.</summary>
+    /// <summary>Returns an error if a credential in the lineage is revoked or its user is disabled.</summary>
     public static Refusal? Validate(string lineage, InstanceState instance)
     {
         foreach (var id in Ids(lineage))

@@ -2,34 +2,34 @@ using Eos.Kernel;
 
 namespace Eos.Instance;
 
-/// <summary>The last trusted reading of a node's clock, and what is wrong with the clock now. Stored as JSON.</summary>
+/// <summary>The last trusted reading of a node's clock, and any current clock error. Stored as JSON.</summary>
 internal sealed record ClockRecord(string Node, string BootId, long BootTime, long Time)
 {
-    /// <summary>Seconds by which the clock has jumped forward since that reading; negative: back.</summary>
+    /// <summary>The clock's jump since that reading, in seconds. Negative if it jumped backward.</summary>
     public long Jump { get; init; }
 
-    /// <summary>The jump counts until the administrator releases deletion, even if the clock returns.</summary>
+    /// <summary>Whether the jump pauses deletion until it is released, even if the clock is corrected.</summary>
     public bool NeedsRelease { get; init; }
 
-    /// <summary>A node whose clock differs from this one. Empty: there is none.</summary>
+    /// <summary>A node whose clock differs from this node's, or empty if there is none.</summary>
     public string DiffersFrom { get; init; } = "";
 
     /// <summary>The node's remoting address, while <see cref="DiffersFrom"/> is set.</summary>
     public string Address { get; init; } = "";
 }
 
-/// <param name="MaxError">The largest jump of a clock, and difference between two clocks, that is accepted.</param>
-/// <param name="MaxDowntime">A longer stop of all nodes can't be told from a wrong clock.</param>
+/// <param name="MaxError">The max accepted jump of a clock, and the max skew between two clocks.</param>
+/// <param name="MaxDowntime">The max downtime of all nodes. A longer one is treated as a clock error.</param>
 internal readonly record struct ClockLimits(TimeSpan MaxError, TimeSpan MaxDowntime);
 
 /// <summary>Decides whether a clock has jumped. Pure.</summary>
 internal static class ClockRules
 {
-    /// <summary>Seconds after which a record is renewed, so that small corrections do not add up to a jump.</summary>
+    /// <summary>The age in seconds at which a record is renewed, so small corrections do not add up.</summary>
     private const long RenewAfter = 3600;
 
-    /// <summary>A node's record after a reading of its clock.</summary>
-    /// <param name="last">Null: the node is new, or its jump was released.</param>
+    /// <summary>Returns a node's record after a new clock reading.</summary>
+    /// <param name="last">The previous record, or null if the node is new or its jump was released.</param>
     /// <param name="lastUptime">The latest time that any node has recorded.</param>
     public static ClockRecord Next(
         string node,
@@ -59,7 +59,7 @@ internal static class ClockRules
         if (Math.Abs(jump) <= limits.MaxError.TotalSeconds)
             return trusted;
 
-        // Files that were stored while the clock was behind look too old once it is right again.
+        // Files that were stored while the clock was behind appear too old once it is corrected.
         return last with
         {
             Jump = jump,
@@ -67,7 +67,7 @@ internal static class ClockRules
         };
     }
 
-    /// <summary>The boot clock has restarted, so only an implausible downtime shows a jump. 0: none shows.</summary>
+    /// <summary>Returns the jump, or 0. After a reboot, only an implausible downtime reveals one.</summary>
     private static long JumpAcrossReboot(ClockRecord last, ClockReading now, long lastUptime, ClockLimits limits)
     {
         if (last.Jump != 0)

@@ -4,9 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Instance;
 
-/// <summary>
-/// What everything on a node asks before it deletes by itself. It is open on a node that nothing watches. Thread-safe.
-/// </summary>
+/// <summary>Gates automatic deletion on a node. It stays open if nothing controls it. Thread-safe.</summary>
 internal sealed class DeletionGate
 {
     private static readonly ConditionalWeakTable<ActorSystem, DeletionGate> All = [];
@@ -18,12 +16,12 @@ internal sealed class DeletionGate
     /// <summary>Closes the gate until the first <see cref="Set"/>.</summary>
     public void CloseForStart() => _state = new(new DeletionPause { IsStarting = true }, null, TimeSpan.Zero);
 
-    /// <param name="ownClock">What this node's clock is compared with until the next call.</param>
+    /// <param name="ownClock">The record that this node's clock is compared with until the next call.</param>
     public void Set(DeletionPause pause, ClockRecord? ownClock, TimeSpan maxClockError) =>
         _state = new(pause, ownClock, maxClockError);
 
-    /// <summary>The pause now. It includes a jump of this node's clock that is not recorded yet.</summary>
-    /// <param name="now">The time that the caller has just read, and will decide by.</param>
+    /// <summary>Returns the current pause, including a jump of this node's clock that is not recorded yet.</summary>
+    /// <param name="now">The time that the caller has just read and will base its decision on.</param>
     public DeletionPause PauseAt(Instant now)
     {
         var (pause, own, maxError) = _state;

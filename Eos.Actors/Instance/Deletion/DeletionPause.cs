@@ -3,35 +3,35 @@ using Eos.Kernel;
 
 namespace Eos.Instance;
 
-/// <summary>Why Eos deletes nothing by itself at one moment. What users and administrators remove is removed.</summary>
+/// <summary>The reasons why automatic deletion is paused. Explicit removals are not affected.</summary>
 internal sealed record DeletionPause
 {
     public static readonly DeletionPause None = new();
 
-    /// <summary>The error of work that has to wait.</summary>
+    /// <summary>The error for work that must wait until the pause ends.</summary>
     public static readonly Refusal Refusal = new(Errno.Busy, "automatic deletion is paused: see 'eos health'");
 
-    /// <summary>The node has not yet read whether deletion is paused.</summary>
+    /// <summary>Whether the node has yet to read the pause state.</summary>
     public bool IsStarting { get; init; }
 
-    /// <summary>How often the metadata store was restored.</summary>
+    /// <summary>The number of times the metadata store was restored.</summary>
     public ulong Restores { get; init; }
 
-    /// <summary>The administrator has not released deletion since the last restore.</summary>
+    /// <summary>Whether the administrator has yet to release deletion after the last restore.</summary>
     public bool IsAfterRestore { get; init; }
 
-    /// <summary>The node has just started, and has not yet heard the clock of another node.</summary>
+    /// <summary>Whether the node has just started and has not received another node's time yet.</summary>
     public bool AwaitsOtherClocks { get; init; }
 
     /// <summary>The nodes whose clocks have jumped, or differ from that of another node.</summary>
     public ImmutableArray<ClockRecord> WrongClocks { get; init; } = [];
 
-    /// <summary>The metadata may be out of date, so they prove no copy or file to be unwanted.</summary>
+    /// <summary>Whether cleanup is paused, as stale metadata cannot prove that a copy or file is unused.</summary>
     public bool StopsCleanup => IsStarting || IsAfterRestore;
 
-    /// <summary>The same, or the time may be wrong: nothing expires, and no retention ends.</summary>
+    /// <summary>Whether nothing expires and no retention ends, as the metadata or time may be wrong.</summary>
     public bool StopsExpiry => StopsCleanup || AwaitsOtherClocks || !WrongClocks.IsEmpty;
 
-    /// <summary>The time by which ages and retentions are judged. During a pause it is before all of them.</summary>
+    /// <summary>Returns the time for age and retention checks, which is the epoch during a pause.</summary>
     public Instant ExpiryTime(Instant now) => StopsExpiry ? Instant.Epoch : now;
 }

@@ -5,22 +5,22 @@ using System.Text.Json;
 namespace Eos.Instance;
 
 /// <summary>
-/// The rows that a <see cref="DeletionPause"/> is derived from. They are no part of the configuration, so `config load`
-/// leaves them alone, and earlier releases ignore them. Pure.
+/// The rows that a <see cref="DeletionPause"/> is derived from. They are not part of the configuration, so <c>config
+/// load</c> keeps them and earlier releases ignore them. Pure.
 /// </summary>
 internal static class DeletionRows
 {
     public const string Prefix = "deletion/";
 
-    /// <summary>Set by a node that finds the metadata to be older than its disks. It counts as a restore.</summary>
+    /// <summary>The row set by a node whose disks are newer than the metadata. It counts as a restore.</summary>
     public const string RolledBack = Prefix + "rolled-back";
 
-    /// <summary>The number of restores at the last release.</summary>
+    /// <summary>The row that holds the number of restores at the last release of deletion.</summary>
     private const string Released = Prefix + "released";
 
     private const string ClockPrefix = Prefix + "clock/";
 
-    /// <summary>Nodes with the same name on one host share a clock, and so a row.</summary>
+    /// <summary>Returns the key of a clock row. Nodes with the same name on one host share the row.</summary>
     public static string ClockKey(string host, string name) => $"{ClockPrefix}{host}/{name}";
 
     public static string Encode(ClockRecord record) => JsonSerializer.Serialize(record);
@@ -29,8 +29,8 @@ internal static class DeletionRows
         rows.Where(row => row.Key.StartsWith(ClockPrefix, StringComparison.Ordinal))
             .ToDictionary(row => row.Key, row => JsonSerializer.Deserialize<ClockRecord>(row.Value)!);
 
-    /// <param name="restores">How often the metadata store was restored.</param>
-    /// <param name="running">The addresses of the running nodes. A stopped node disagrees with nobody.</param>
+    /// <param name="restores">The number of times the metadata store was restored.</param>
+    /// <param name="running">The addresses of the running nodes. The clock skew of stopped nodes is ignored.</param>
     public static DeletionPause PauseOf(
         ImmutableSortedDictionary<string, string> rows,
         ulong restores,

@@ -7,17 +7,17 @@ using System.Runtime.Intrinsics;
 
 namespace Eos.Kernel;
 
-/// <summary>CRC-32C: one machine instruction for eight bytes, or two for 64, where the processor has them.</summary>
+/// <summary>Computes CRC-32C. With hardware support, it takes one instruction per 8 bytes, or two per 64.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Castagnoli
 {
-    /// <summary>What a sum starts from; its complement at the end is the value.</summary>
+    /// <summary>The initial CRC value. The checksum is the complement of the final value.</summary>
     public const uint Start = uint.MaxValue;
 
-    /// <summary>Words of each of three lanes. Together they are almost a page of 4 KiB.</summary>
+    /// <summary>The number of 64-bit words in each of three interleaved lanes, which total almost 4 KiB.</summary>
     private const int Lane = 170;
 
-    /// <summary>For each byte of a sum, and each value of it: what becomes of it behind a lane of zeros.</summary>
+    /// <summary>A table that advances a CRC over one lane of zeros, indexed by byte position and value.</summary>
     private static readonly uint[] BehindLane = CreateTable();
 
     public static uint Update(uint crc, ReadOnlySpan<byte> bytes) =>
@@ -31,7 +31,8 @@ public static class Castagnoli
         var values = MemoryMarshal.Cast<byte, ulong>(bytes);
         var rest = bytes[(values.Length * sizeof(ulong))..];
 
-        // The instruction takes three cycles, but one can start in each: three independent sums cost as much as one.
+        // The instruction has a latency of three cycles but is pipelined, so three independent CRCs cost as much as
+        // one.
         for (; values.Length >= 3 * Lane; values = values[(3 * Lane)..])
         {
             ref var start = ref MemoryMarshal.GetReference(values);

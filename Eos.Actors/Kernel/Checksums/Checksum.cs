@@ -29,7 +29,7 @@ public sealed record Checksum(ChecksumType Type, string Hex)
     public static readonly Checksum None = new(ChecksumType.None, "");
 }
 
-/// <summary>The words for checksum algorithms, as EOS spells them.</summary>
+/// <summary>Converts checksum algorithms to and from their EOS names.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChecksumNames
 {
@@ -50,7 +50,7 @@ public static class ChecksumNames
             _ => $"checksum{(int)type}",
         };
 
-    /// <summary>Reads a name as EOS spells it, `adler32` and `sha1` too; false for anything else.</summary>
+    /// <summary>Parses an EOS algorithm name, including the aliases adler32 and sha1.</summary>
     public static bool TryParse(string name, out ChecksumType type)
     {
         var wanted = name.ToLowerInvariant() switch

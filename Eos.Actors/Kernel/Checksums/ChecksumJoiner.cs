@@ -3,11 +3,11 @@ using System.ComponentModel;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Computes the checksum of a whole from the checksums of its parts, without their bytes. Not thread-safe.
+/// Combines the checksums of parts into that of the whole, without reading the data. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Adler-32 is two sums. A CRC is the remainder of a division of polynomials over GF(2): that of a whole is the first
-/// part's, multiplied by x for each bit that follows, plus the second part's.
+/// Adler-32 consists of two sums. A CRC is a polynomial remainder over GF(2): the combined CRC is the first CRC,
+/// multiplied by x for each bit that follows, plus the second CRC.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChecksumJoiner(ChecksumType type)
@@ -23,17 +23,17 @@ public sealed class ChecksumJoiner(ChecksumType type)
         _ => default,
     };
 
-    /// <summary>Parts often have one length: what it shifts by is computed once.</summary>
+    /// <summary>The cached shift factor for the most recent length, since parts often have equal lengths.</summary>
     private (long Length, ulong Factor) _shift;
 
-    /// <summary>Whether checksums of this type can be joined; others need all bytes.</summary>
+    /// <summary>Checks whether checksums of this type can be combined without reading the data.</summary>
     public static bool Joins(ChecksumType type) =>
         type is ChecksumType.Adler32 or ChecksumType.Crc32 or ChecksumType.Crc32C or ChecksumType.Crc64;
 
-    /// <summary>The checksum of no bytes.</summary>
+    /// <summary>Returns the checksum of empty input.</summary>
     public static ulong Empty(ChecksumType type) => type == ChecksumType.Adler32 ? 1u : 0u;
 
-    /// <summary>The checksum of a first part, which may be empty, and of a second one of that length.</summary>
+    /// <summary>Returns the checksum of two concatenated parts. The first may be empty.</summary>
     public ulong Join(ulong first, ulong second, long secondLength)
     {
         if (type == ChecksumType.Adler32)
@@ -45,18 +45,18 @@ public sealed class ChecksumJoiner(ChecksumType type)
             : _field.Multiply(_shift.Factor, first) ^ second;
     }
 
-    /// <summary>The same where the second part is so many zeros.</summary>
+    /// <summary>Returns the checksum after <c>count</c> zero bytes are appended.</summary>
     internal ulong JoinZeros(ulong first, long count)
     {
         if (type == ChecksumType.Adler32)
             return Join(first, (ulong)count % AdlerBase << 16 | 1, count);
-        // Zeros only shift the remainder. CRCs of 32 bits invert it before and after.
+        // Zeros only shift the remainder. 32-bit CRCs invert it before and after.
         var inverted = type == ChecksumType.Crc64 ? 0ul : uint.MaxValue;
         return Join(first ^ inverted, inverted, count);
     }
 
-    /// <summary>The checksum of a whole in which a part was replaced by another one of the same length.</summary>
-    /// <param name="after">Bytes that follow the part.</param>
+    /// <summary>Returns the checksum after a part is replaced by another of the same length.</summary>
+    /// <param name="after">The number of bytes after the part.</param>
     public ulong Replace(ulong whole, ulong part, ulong by, long after)
     {
         if (type != ChecksumType.Adler32)
@@ -67,7 +67,7 @@ public sealed class ChecksumJoiner(ChecksumType type)
         return (b + ((ulong)after % AdlerBase * change)) % AdlerBase << 16 | a;
     }
 
-    /// <summary>The same where the last part was replaced by one that is not shorter.</summary>
+    /// <summary>Returns the checksum after the last part is replaced by one that is at least as long.</summary>
     public ulong ReplaceEnd(ulong whole, (ulong Sum, long Length) end, (ulong Sum, long Length) by)
     {
         if (type != ChecksumType.Adler32)
@@ -89,8 +89,8 @@ public sealed class ChecksumJoiner(ChecksumType type)
     }
 
     /// <summary>
-    /// Polynomials over GF(2) modulo that of a CRC. The highest bit of a value is the factor of x^0, as in CRCs that
-    /// take the lowest bit of a byte first.
+    /// Arithmetic on polynomials over GF(2), modulo a CRC polynomial. The highest bit is the coefficient of x^0, as in
+    /// reflected CRCs.
     /// </summary>
     private readonly struct CrcField(ulong polynomial, int bits)
     {
@@ -123,7 +123,7 @@ public sealed class ChecksumJoiner(ChecksumType type)
             return result;
         }
 
-        /// <summary>The bits of 64 in the other order.</summary>
+        /// <summary>Reverses the order of the 64 bits.</summary>
         public static ulong Reverse(ulong value)
         {
             var reversed = 0ul;

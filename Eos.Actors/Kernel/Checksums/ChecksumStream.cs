@@ -14,16 +14,14 @@ namespace Eos.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ChecksumStream(ChecksumType type) : IDisposable
 {
-    /// <summary>SHA-512: digests of HTTP may have it, no layout does, so it is none of the enumeration.</summary>
+    /// <summary>SHA-512, which is used only in HTTP digests. No layout uses it, so it is not in the enum.</summary>
     public const ChecksumType Sha512 = (ChecksumType)512;
 
-    /// <summary>CRC-64/NVME: the same for objects of S3.</summary>
+    /// <summary>CRC-64/NVME, which is used only for S3 objects.</summary>
     internal const ChecksumType Crc64Nvme = (ChecksumType)513;
 
-    /// <summary>The algorithm.</summary>
     public ChecksumType Type { get; } = type;
 
-    /// <summary>Takes the next bytes of the stream.</summary>
     public abstract void Append(ReadOnlySpan<byte> bytes);
 
     internal void AppendZeros(long count)
@@ -33,22 +31,21 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
             Append(zeros[..(int)Math.Min(count, zeros.Length)]);
     }
 
-    /// <summary>The value of all bytes so far, most significant byte first; the stream ends here.</summary>
+    /// <summary>Ends the computation and returns the checksum, most significant byte first.</summary>
     public abstract byte[] Finish();
 
-    /// <summary>The value as a checksum of a file.</summary>
+    /// <summary>Ends the computation and returns a <see cref="Checksum"/>.</summary>
     public Checksum FinishValue() => new(Type, Convert.ToHexStringLower(Finish()));
 
-    /// <summary>The value of a type that has at most eight bytes, as a number.</summary>
+    /// <summary>Ends the computation and returns a checksum of at most eight bytes as a number.</summary>
     public ulong FinishNumber() => Finish().Aggregate(0ul, (number, next) => number << 8 | next);
 
-    /// <summary>The checksum that has this value.</summary>
+    /// <summary>Creates a checksum from its numeric value.</summary>
     public static Checksum FromNumber(ChecksumType type, ulong value) =>
         new(type, value.ToString("x16", CultureInfo.InvariantCulture)[^(2 * SizeOf(type))..]);
 
-    /// <summary>
-    /// A fresh checksum of the type; <see cref="ArgumentOutOfRangeException"/> unless <see cref="Knows"/> it.
-    /// </summary>
+    /// <summary>Starts a new computation.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The type is not supported.</exception>
     public static ChecksumStream Create(ChecksumType type) =>
         type switch
         {
@@ -67,10 +64,10 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
             _ => throw new ArgumentOutOfRangeException(nameof(type), type, "no such checksum type"),
         };
 
-    /// <summary>Whether this build computes the type (hwh64 is not).</summary>
+    /// <summary>Checks whether the type is supported for files. All but hwh64 are.</summary>
     public static bool Knows(ChecksumType type) => type is >= ChecksumType.None and <= ChecksumType.Blake3;
 
-    /// <summary>The checksum of one piece of memory.</summary>
+    /// <summary>Computes the checksum of a buffer.</summary>
     public static Checksum Compute(ChecksumType type, ReadOnlySpan<byte> bytes)
     {
         using var sum = Create(type);
@@ -78,7 +75,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
         return sum.FinishValue();
     }
 
-    /// <summary>The same, of a type that has at most eight bytes, as a number.</summary>
+    /// <summary>Computes a checksum of at most eight bytes and returns it as a number.</summary>
     public static ulong ComputeNumber(ChecksumType type, ReadOnlySpan<byte> bytes)
     {
         using var sum = Create(type);
@@ -86,7 +83,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
         return sum.FinishNumber();
     }
 
-    /// <summary>Length of a value in bytes.</summary>
+    /// <summary>Returns the length of a checksum, in bytes.</summary>
     public static int SizeOf(ChecksumType type) =>
         type switch
         {
@@ -113,7 +110,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
         public override byte[] Finish() => [];
     }
 
-    /// <summary>The algorithm's own bytes have no one order; its number has.</summary>
+    /// <summary>Adapts a non-cryptographic hash. Uses the numeric value, as byte order varies by algorithm.</summary>
     private sealed class Number<T>(ChecksumType type, T sum, Func<T, ulong> value) : ChecksumStream(type)
         where T : NonCryptographicHashAlgorithm
     {

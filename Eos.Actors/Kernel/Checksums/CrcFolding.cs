@@ -6,12 +6,12 @@ using System.Runtime.Intrinsics.X86;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Shortens bytes to 64 that have the same CRC-32C. To multiply sixteen bytes by a power of x moves them that many bits
-/// ahead, where they are added; a processor with AVX-512 does that for 64 bytes at once.
+/// Folds data into 64 bytes that have the same CRC-32C. Multiplying 16 bytes by a power of x moves them that many bits
+/// ahead, where they are added. AVX-512 does this for 64 bytes at once.
 /// </summary>
 internal static class CrcFolding
 {
-    /// <summary>Four vectors are under way at a time. Only multiples of that are folded.</summary>
+    /// <summary>The bytes folded per iteration: four vectors. The input length must be a multiple of this.</summary>
     public const int Stride = 4 * Width;
 
     private const int Width = 64;
@@ -22,7 +22,7 @@ internal static class CrcFolding
 
     public static bool IsFast => Pclmulqdq.V512.IsSupported && Vector512.IsHardwareAccelerated;
 
-    /// <returns>Bytes whose sum from 0 is that of the given ones from <paramref name="crc"/>.</returns>
+    /// <returns>64 bytes whose CRC from 0 equals the input's CRC from <paramref name="crc"/>.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static Vector512<ulong> Fold(uint crc, ReadOnlySpan<byte> bytes)
     {
@@ -45,7 +45,10 @@ internal static class CrcFolding
     private static Vector512<ulong> Move(Vector512<ulong> bytes, Vector512<ulong> ahead) =>
         Pclmulqdq.V512.CarrylessMultiply(bytes, ahead, 0x00) ^ Pclmulqdq.V512.CarrylessMultiply(bytes, ahead, 0x11);
 
-    /// <summary>The first eight of sixteen bytes go 64 bits further. With reversed bits, a product gains 33.</summary>
+    /// <summary>
+    /// Returns the constants that fold 16-byte blocks forward by <c>bytes</c>. The first half of a block moves 64 bits
+    /// further. Multiplying reflected values adds 33 to the exponent.
+    /// </summary>
     private static Vector512<ulong> Ahead(int bytes) =>
         Vector512.Create(Vector128.Create(PowerOfX((8 * bytes) + 64 - 33), PowerOfX((8 * bytes) - 33)));
 

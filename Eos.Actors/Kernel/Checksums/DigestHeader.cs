@@ -5,14 +5,14 @@ using System.Globalization;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Checksums in the headers of HTTP: <c>Digest</c> (RFC 3230), <c>adler32=1a2b3c4d,md5=…</c>, and <c>Repr-Digest</c>
-/// and <c>Content-Digest</c> (RFC 9530), <c>adler=:Gis8TQ==:</c>. In the first the short sums are hexadecimal, MD5 and
-/// the SHA family base64. What is read may have either form.
+/// Reads and writes checksums in HTTP headers: <c>Digest</c> (RFC 3230, <c>adler32=1a2b3c4d,md5=…</c>), and
+/// <c>Repr-Digest</c> and <c>Content-Digest</c> (RFC 9530, <c>adler=:Gis8TQ==:</c>). <c>Digest</c> uses base64 for MD5
+/// and SHA, and hexadecimal for short checksums. Parsing accepts both encodings.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DigestHeader
 {
-    /// <summary>One value of <c>Digest</c>; empty for no checksum.</summary>
+    /// <summary>Formats a <c>Digest</c> value. Returns an empty string if there is no checksum.</summary>
     public static string Write(Checksum checksum) =>
         checksum.Type switch
         {
@@ -22,8 +22,8 @@ public static class DigestHeader
             _ => $"{Name(checksum.Type)}={checksum.Hex}",
         };
 
-    /// <summary>One member of <c>Repr-Digest</c> or <c>Content-Digest</c>; empty for no checksum.</summary>
-    /// <param name="name">How the client spells the algorithm; null: as it is registered.</param>
+    /// <summary>Formats a <c>Repr-Digest</c> or <c>Content-Digest</c> member; empty for no checksum.</summary>
+    /// <param name="name">The client's name for the algorithm, or null for the registered name.</param>
     public static string WriteField(Checksum checksum, string? name = null)
     {
         if (checksum.Hex.Length == 0)
@@ -32,7 +32,7 @@ public static class DigestHeader
         return $"{name}=:{Base64(checksum)}:";
     }
 
-    /// <summary>All checksums of a header value whose algorithm is known; null if one of these is malformed.</summary>
+    /// <summary>Returns the header's checksums with a known algorithm, or null if one of them is malformed.</summary>
     public static IReadOnlyList<Checksum>? Read(string header)
     {
         var found = new List<Checksum>();
@@ -52,8 +52,8 @@ public static class DigestHeader
     }
 
     /// <summary>
-    /// The known algorithms that <c>Want-Digest</c> (<c>md5;q=0.5</c>) or <c>Want-Repr-Digest</c> (<c>md5=5</c>) asks
-    /// for, by the client's names for them. Weight 0 means: not this one.
+    /// Returns the known algorithms requested by <c>Want-Digest</c> (<c>md5;q=0.5</c>) or <c>Want-Repr-Digest</c>
+    /// (<c>md5=5</c>), keyed by the client's spelling. Algorithms with weight 0 are skipped.
     /// </summary>
     public static ImmutableDictionary<string, ChecksumType> ReadWanted(string header)
     {
@@ -76,7 +76,7 @@ public static class DigestHeader
     }
 
     /// <summary>
-    /// A checksum's value, hexadecimal or base64, as lower-case hexadecimal of the right length; null if it is neither.
+    /// Converts a hexadecimal or base64 checksum to padded lowercase hexadecimal, or null if invalid.
     /// </summary>
     public static string? Value(ChecksumType type, string text)
     {
@@ -89,7 +89,7 @@ public static class DigestHeader
             : null;
     }
 
-    /// <summary>The algorithm as <c>Digest</c> spells it.</summary>
+    /// <summary>Returns the algorithm's name in the <c>Digest</c> header.</summary>
     public static string Name(ChecksumType type) =>
         type switch
         {

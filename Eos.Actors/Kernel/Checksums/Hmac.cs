@@ -4,7 +4,7 @@ namespace Eos.Kernel;
 
 /// <summary>
 /// Computes HMACs with keys that are used for every request. OpenSSL takes longer to set up a key than to hash a short
-/// message, so each thread keeps its most recent ones.
+/// message, so each thread caches its most recent keys.
 /// </summary>
 internal static class Hmac
 {
@@ -23,7 +23,7 @@ internal static class Hmac
     private static IncrementalHash HashFor(ReadOnlySpan<byte> key)
     {
         var recent = _recent ??= new(CachedKeys);
-        // The code has a random seed, and is compared first. So the time tells nothing about the bytes of other keys.
+        // The randomly seeded hash code is compared first, so timing reveals nothing about other keys.
         var hasher = new HashCode();
         hasher.AddBytes(key);
         var code = hasher.ToHashCode();

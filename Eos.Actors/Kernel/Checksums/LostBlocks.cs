@@ -4,21 +4,21 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Blocks of a file whose first write to the disk has failed. Some kernels answer reads of them with EIO until the
-/// disk is mounted again, and with zeros from then on. SQLite takes such a file for damaged.
+/// Repairs file blocks whose first write to disk failed. Some kernels return EIO for such blocks until the disk is
+/// remounted, and zeros afterwards. SQLite treats such a file as corrupt.
 /// </summary>
 internal static partial class LostBlocks
 {
     private const int PageSize = 4096;
 
-    // Linux's FS_IOC_FIEMAP, FIEMAP_EXTENT_DELALLOC, and FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE
+    // Linux's FS_IOC_FIEMAP, FIEMAP_EXTENT_DELALLOC, and FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE.
     private const uint MapExtents = 0xc020660b;
     private const uint HasNoPlace = 4;
     private const int PunchHole = 3;
 
     /// <summary>
-    /// Has them read as zeros now. Only what has no place on the disk and can't be read is touched: a bad sector under
-    /// bytes that were synced stays an error. Closing the file here ends all locks that this process has on it.
+    /// Makes the lost blocks read as zeros. Only unallocated, unreadable blocks are changed, so a bad sector under
+    /// synced data remains an error. The file is opened and closed, which releases all of this process's locks on it.
     /// </summary>
     public static void Clear(string path)
     {
@@ -33,7 +33,7 @@ internal static partial class LostBlocks
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The file is as it was, and its reader hears what is wrong with it.
+            // The file is unchanged, and whatever reads it next gets the error.
         }
     }
 
@@ -54,7 +54,7 @@ internal static partial class LostBlocks
         }
     }
 
-    /// <summary>The first one from there on; null: there is none, or the file system does not say.</summary>
+    /// <summary>Returns the first extent at or after the offset, or null if there is none or on error.</summary>
     private static ExtentMap? FindExtent(SafeFileHandle file, long from)
     {
         var map = new ExtentMap
@@ -72,7 +72,7 @@ internal static partial class LostBlocks
     [LibraryImport("libc")]
     private static partial int fallocate(SafeFileHandle file, int mode, long offset, long length);
 
-    /// <summary>Linux's struct fiemap, with room for one struct fiemap_extent.</summary>
+    /// <summary>Linux's <c>struct fiemap</c>, followed by one <c>struct fiemap_extent</c>.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 88)]
     private struct ExtentMap
     {

@@ -6,18 +6,17 @@ using System.Security.Cryptography.X509Certificates;
 namespace Eos.Kernel;
 
 /// <summary>
-/// HTTP between parts of Eos, and from its clients to its nodes. Requests carry signed capabilities, so a proxy that
-/// the environment names (`http_proxy`, `https_proxy`, `all_proxy`) gets none of them. Every HTTP client of the
-/// product and of its tests is made here.
+/// Creates all HTTP clients in Eos and its tests. Requests carry signed capabilities, so they bypass any proxy set in
+/// <c>http_proxy</c>, <c>https_proxy</c> or <c>all_proxy</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectHttp
 {
     /// <summary>
-    /// Follows no redirects, and leaves bodies as they come. Of a data port with TLS it accepts the keys that a request
-    /// names.
+    /// Creates a handler that neither follows redirects nor decompresses. For a data port with TLS, it accepts the keys
+    /// pinned in the request.
     /// </summary>
-    /// <param name="patience">For a connection, and for the answer to `Expect: 100-continue`.</param>
+    /// <param name="patience">The timeout for connecting and for <c>Expect: 100-continue</c>.</param>
     public static SocketsHttpHandler Handler(TimeSpan patience) =>
         new()
         {
@@ -29,9 +28,9 @@ public static class DirectHttp
             Expect100ContinueTimeout = patience,
         };
 
-    /// <summary>Makes a handler trust a certificate authority beside those of the system.</summary>
-    /// <param name="handler">A handler that has sent no request.</param>
-    /// <param name="authority">Null: the handler stays as it is.</param>
+    /// <summary>Makes a handler trust a certificate authority in addition to the system's.</summary>
+    /// <param name="handler">A handler that has not sent a request yet.</param>
+    /// <param name="authority">The authority, or null to leave the handler unchanged.</param>
     public static SocketsHttpHandler Trusting(this SocketsHttpHandler handler, X509Certificate2? authority)
     {
         if (authority is not null)
@@ -50,11 +49,10 @@ public static class DirectHttp
         return handler;
     }
 
-    /// <summary>A client whose requests take as long as they take.</summary>
-    /// <inheritdoc cref="Handler"/>
+    /// <summary>Creates a client with the settings of <see cref="Handler"/> and no request timeout.</summary>
     public static HttpClient Client(TimeSpan patience) => new(Handler(patience)) { Timeout = Timeout.InfiniteTimeSpan };
 
-    /// <summary>The same with another way to open connections.</summary>
+    /// <summary>Creates a client that opens its connections with <c>dial</c>.</summary>
     internal static HttpClient Client(TimeSpan timeout, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial)
     {
         var handler = Handler(timeout);

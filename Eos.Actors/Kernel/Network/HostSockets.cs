@@ -3,14 +3,14 @@ using System.Net.Sockets;
 
 namespace Eos.Kernel;
 
-/// <summary>Connects to a name that may have several addresses, of which some may be dead.</summary>
+/// <summary>Connects to a host name that may have several addresses, some of them unreachable.</summary>
 internal static class HostSockets
 {
-    /// <summary>The next address is tried so long after the last, which goes on meanwhile (RFC 8305).</summary>
+    /// <summary>The delay before the next address is tried in parallel with earlier attempts (RFC 8305).</summary>
     private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
-    /// Addresses of one family are tried in random order, so a retry does not meet the same hung node.
+    /// Tries the addresses of each family in random order, so that retries do not keep reaching the same hung node.
     /// </summary>
     /// <exception cref="SocketException">No address accepts the connection.</exception>
     public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken cancel)
@@ -67,7 +67,8 @@ internal static class HostSockets
         try
         {
             await socket.ConnectAsync(endpoint, cancel).ConfigureAwait(false);
-            // .NET asks for this next, and lets a SocketException escape if the server has reset the connection by then
+            // .NET reads this property next, and would leak a SocketException if the server had reset the connection by
+            // then.
             _ = socket.RemoteEndPoint;
             return socket;
         }

@@ -5,7 +5,7 @@ using System.Text;
 namespace Eos.Kernel;
 
 /// <summary>
-/// URLs that name a path of the namespace: decoded once they give the same path, whatever signs its names have.
+/// Builds URLs for namespace paths. Decoding a URL once yields the original path, whatever characters it contains.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HttpUrl
@@ -17,25 +17,25 @@ public static class HttpUrl
 
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
-    /// <param name="path">Absolute, not escaped.</param>
-    /// <param name="query">Escaped, without the question mark; empty: none.</param>
+    /// <param name="path">The absolute, unescaped path.</param>
+    /// <param name="query">The escaped query without the question mark; may be empty.</param>
     public static Uri Build(string host, int port, string path, string query = "")
     {
-        var place = host.Contains(':') && host[0] != '[' ? $"[{host}]" : host; // an address of IPv6
+        var place = host.Contains(':') && host[0] != '[' ? $"[{host}]" : host; // IPv6 address
         return new Uri($"http://{place}:{port}{Escape(path)}{(query.Length > 0 ? "?" : "")}{query}", AsWritten);
     }
 
-    /// <summary>The same by HTTPS, at the same port.</summary>
+    /// <summary>Returns the URL with the HTTPS scheme and the same port.</summary>
     internal static Uri Secure(Uri url) =>
         url.Scheme == Uri.UriSchemeHttps ? url : new($"https{url.OriginalString[url.Scheme.Length..]}", AsWritten);
 
-    /// <summary>The same with more in its query, which is not empty.</summary>
+    /// <summary>Appends parameters to a URL that already has a query.</summary>
     public static Uri With(Uri url, string more) => new($"{url.AbsoluteUri}&{more}", AsWritten);
 
-    /// <summary>The path as a URL has it: all but slashes and unreserved signs is escaped.</summary>
+    /// <summary>Percent-encodes a path, except for slashes and unreserved characters.</summary>
     public static string Escape(string path) => string.Join('/', path.Split('/').Select(Uri.EscapeDataString));
 
-    /// <summary>Decodes once; null if the bytes are no UTF-8. A percent sign without two digits is itself.</summary>
+    /// <summary>Percent-decodes once, keeping malformed escapes. Returns null for invalid UTF-8.</summary>
     public static string? Unescape(string text)
     {
         if (!text.Contains('%'))

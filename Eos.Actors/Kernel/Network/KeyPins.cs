@@ -4,10 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 namespace Eos.Kernel;
 
 /// <summary>
-/// The public keys that a caller accepts from a server, by their fingerprints. The caller names its newest key in the
-/// clear (SNI), so that a server with two keys shows the one that both have.
+/// The fingerprints of the public keys that a client accepts from a server. The client names its newest key in the
+/// unencrypted SNI, so that a server with two keys presents the one that both have.
 /// </summary>
-/// <param name="Text">Fingerprints with blanks between them, the newest first. Empty: none.</param>
+/// <param name="Text">Space-separated fingerprints, newest first; may be empty.</param>
 internal readonly record struct KeyPins(string Text)
 {
     private const int HintLength = 8;
@@ -23,10 +23,10 @@ internal readonly record struct KeyPins(string Text)
     public bool Accepts(X509Certificate? shown) =>
         shown is X509Certificate2 certificate && Fingerprints.Contains(FingerprintOf(certificate));
 
-    /// <summary>A name for SNI that begins with the hint.</summary>
+    /// <summary>Prefixes an SNI host name with a hint that identifies the newest key.</summary>
     public string WithHint(string name) => IsEmpty ? name : $"{HintPrefix}{Text[..HintLength]}.{name}".TrimEnd('.');
 
-    /// <summary>How the wanted key's fingerprint begins, and the name without it. Empty: there is no hint.</summary>
+    /// <summary>Splits an SNI name into the key's fingerprint prefix (empty if absent) and the host name.</summary>
     public static (string Hint, string Name) SplitHint(string name)
     {
         var end = HintPrefix.Length + HintLength;

@@ -4,7 +4,7 @@ namespace Eos.Kernel;
 
 internal static class NetworkText
 {
-    /// <summary>`10.1.0.0/16`, or one address. Null: it is neither.</summary>
+    /// <summary>Parses a network such as <c>10.1.0.0/16</c> or a single address. Returns null for other text.</summary>
     public static IPNetwork? Parse(string text) =>
         IPNetwork.TryParse(text, out var network) ? network
         : text.AsSpan().ContainsAny('.', ':') && IPAddress.TryParse(text, out var address)

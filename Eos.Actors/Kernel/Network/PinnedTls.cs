@@ -6,17 +6,17 @@ using System.Security.Authentication;
 namespace Eos.Kernel;
 
 /// <summary>
-/// TLS with a data port that proves itself by the cluster key. Nodes know its public key, and a redirect names it to
-/// the client, so no authority is needed.
+/// Connects by TLS to a data port that authenticates with the cluster key. Nodes have the public key and clients get it
+/// in the redirect, so no certificate authority is needed.
 /// </summary>
 internal static class PinnedTls
 {
-    /// <summary>What callers name in place of the host (SNI), to be shown the cluster key.</summary>
+    /// <summary>The SNI host name that makes a server present the cluster key.</summary>
     public const string ServerName = "contents.eos.invalid";
 
     private static readonly HttpRequestOptionsKey<KeyPins> Pins = new("eos.pins");
 
-    /// <summary>A request by TLS to a server with one of the keys. Without keys it goes in the clear.</summary>
+    /// <summary>Creates a TLS request that accepts only the given keys. Without keys, it uses plain HTTP.</summary>
     public static HttpRequestMessage Request(HttpMethod method, Uri url, KeyPins keys)
     {
         var request = new HttpRequestMessage(method, keys.IsEmpty ? url : HttpUrl.Secure(url));
@@ -24,7 +24,7 @@ internal static class PinnedTls
         return request;
     }
 
-    /// <param name="dial">Opens the connection, inside which TLS runs.</param>
+    /// <param name="dial">Opens the underlying connection.</param>
     public static async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context,
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial,

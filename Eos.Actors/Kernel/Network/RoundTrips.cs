@@ -1,7 +1,7 @@
 namespace Eos.Kernel;
 
 /// <summary>
-/// Tells a long link from a busy server: over it no round trip is ever short. Safe for concurrent use.
+/// Distinguishes a high-latency link, where no round trip is ever short, from a busy server. Thread-safe.
 /// </summary>
 internal sealed class RoundTrips
 {
@@ -14,7 +14,7 @@ internal sealed class RoundTrips
 
     public bool AreLong => !_hasShortOne && Volatile.Read(ref _longOnes) >= MinSamples;
 
-    /// <summary>A request that fails says nothing.</summary>
+    /// <summary>Runs a request and records its round-trip time. Failed requests are not counted.</summary>
     public async Task<T> MeasureAsync<T>(Func<Task<T>> request)
     {
         var start = BootClock.Instance.Now;

@@ -16,7 +16,7 @@ internal static unsafe partial class ChecksumVfs
     private const string WalSuffix = "-wal";
     private const int MinPageSize = 512;
 
-    /// <summary>SQLITE_IOCAP_SUBPAGE_READ. With it, SQLite reads parts of pages, which can't be verified.</summary>
+    /// <summary>SQLITE_IOCAP_SUBPAGE_READ. It lets SQLite read partial pages, which can't be verified.</summary>
     private const int SubpageRead = 0x8000;
 
     /// <summary>The last version of sqlite3_io_methods without memory-mapped reads.</summary>
@@ -24,7 +24,7 @@ internal static unsafe partial class ChecksumVfs
 
     private static readonly Vfs* Default = FindVfs(null);
 
-    /// <summary>The name under which SQLite knows this VFS.</summary>
+    /// <summary>The name under which this VFS is registered.</summary>
     public static string Name { get; } = Register("eos-checksums");
 
     private static string Register(string name)
@@ -58,7 +58,7 @@ internal static unsafe partial class ChecksumVfs
         }
     }
 
-    /// <summary>A sqlite3_file begins with a pointer to its methods. This replaces some of them.</summary>
+    /// <summary>Replaces the method table pointer at the start of a <c>sqlite3_file</c> with a shim.</summary>
     private static void Attach(Shim** file, PageChecksums checksums, bool isWal)
     {
         var shim = (Shim*)NativeMemory.Alloc((nuint)sizeof(Shim));
@@ -177,10 +177,10 @@ internal static unsafe partial class ChecksumVfs
 
     private static PageChecksums ChecksumsOf(Shim* shim) => (PageChecksums)GCHandle.FromIntPtr(shim->Checksums).Target!;
 
-    /// <summary>Everything else that SQLite reads or writes is a header.</summary>
+    /// <summary>Checks whether a read or write is a page. All others are headers.</summary>
     private static bool IsPage(int length) => length >= MinPageSize && int.IsPow2(length);
 
-    /// <summary>No exception may pass through SQLite.</summary>
+    /// <summary>Converts an exception to a result code, since exceptions must not unwind through SQLite.</summary>
     private static int ToCode(Exception error, int otherwise) =>
         error is IOException { HResult: (int)Errno.NoSpace } ? raw.SQLITE_FULL : otherwise;
 
@@ -192,7 +192,7 @@ internal static unsafe partial class ChecksumVfs
     [UnmanagedCallConv(CallConvs = [typeof(CallConvCdecl)])]
     private static partial int RegisterVfs(Vfs* vfs, int makeDefault);
 
-    /// <summary>sqlite3_vfs of version 2.</summary>
+    /// <summary><c>sqlite3_vfs</c>, version 2.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct Vfs
     {
@@ -206,7 +206,7 @@ internal static unsafe partial class ChecksumVfs
         public InlineArray12<nint> OtherMethods;
     }
 
-    /// <summary>sqlite3_io_methods of version 2.</summary>
+    /// <summary><c>sqlite3_io_methods</c>, version 2.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct IoMethods
     {
@@ -221,7 +221,7 @@ internal static unsafe partial class ChecksumVfs
         public InlineArray4<nint> SharedMemoryMethods;
     }
 
-    /// <summary>The methods of one open file, followed by what they need.</summary>
+    /// <summary>The method table of one open file, followed by its state.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct Shim
     {

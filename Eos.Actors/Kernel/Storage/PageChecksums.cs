@@ -6,16 +6,16 @@ namespace Eos.Kernel;
 
 /// <summary>
 /// The CRC-32C of each page of one SQLite database, shared by all connections of this process. The checksums are in a
-/// file beside the database, four bytes a page, so the database keeps its format. Without that file nothing is stored.
+/// separate file, four bytes per page, so the database format is unchanged. Without that file, none are stored.
 /// </summary>
 /// <remarks>
-/// SQLite reads a page from the write-ahead file until a checkpoint has written and synced it, and that sync includes
-/// the checksums. So a crash leaves no page with a wrong checksum. A page without a checksum gets one when it is read.
-/// Another program that writes to the database makes checksums stale: a mismatch is a reason to verify the contents.
+/// SQLite reads a page from the WAL until a checkpoint has written and synced it, and that sync includes the checksums,
+/// so a crash never leaves a wrong checksum. A page without a checksum gets one when it is read. Writes by another
+/// program make checksums stale, so a mismatch only means that the contents must be verified.
 /// </remarks>
 internal sealed class PageChecksums
 {
-    /// <summary>Ends the name of the file with the checksums.</summary>
+    /// <summary>The suffix of the checksum file's name.</summary>
     public const string Suffix = "-checksums";
 
     private const uint Unknown = 0;
@@ -38,17 +38,17 @@ internal sealed class PageChecksums
 
     public bool IsEnabled => _file is not null;
 
-    /// <summary>Counts the writes to the database. SQLite lets one connection write at a time.</summary>
+    /// <summary>Tracks writes to the database. It needs no lock, as SQLite allows one writer at a time.</summary>
     public Writeback Writeback { get; }
 
-    /// <summary>The checksums of a database that was opened by <see cref="SqliteFile.OpenVerified"/>.</summary>
+    /// <summary>Returns the checksums of a database opened with <see cref="SqliteFile.OpenVerified"/>.</summary>
     public static PageChecksums Of(SqliteFile db)
     {
         lock (Gate)
             return InUse[db.ResolvedPath];
     }
 
-    /// <summary>Each call needs one <see cref="Release"/>.</summary>
+    /// <summary>Returns the shared instance for a database. Pair each call with <see cref="Release"/>.</summary>
     public static PageChecksums Acquire(string database)
     {
         lock (Gate)
@@ -77,7 +77,7 @@ internal sealed class PageChecksums
         }
     }
 
-    /// <summary>Stores checksums from now on, also after the database is opened again.</summary>
+    /// <summary>Starts storing checksums. They stay enabled when the database is reopened.</summary>
     public void Enable()
     {
         var path = _database + Suffix;
@@ -89,7 +89,7 @@ internal sealed class PageChecksums
     /// <summary>Makes the next read of each page go to the disk.</summary>
     public void DropCache() => StableStorage.DropCache(OpenDatabase());
 
-    /// <summary>False if the page differs from the one that was written there.</summary>
+    /// <summary>Returns false if the page does not match its stored checksum.</summary>
     public bool VerifyPage(long offset, ReadOnlySpan<byte> page)
     {
         _pageSize = page.Length;
@@ -124,7 +124,7 @@ internal sealed class PageChecksums
         RandomAccess.Write(file, entry, offset / page.Length * sizeof(uint));
     }
 
-    /// <summary>The database was cut to that many bytes.</summary>
+    /// <summary>Drops the checksums beyond the new database size, in bytes.</summary>
     public void Truncate(long size)
     {
         if (_file is not { } file || _pageSize == 0)
@@ -141,8 +141,8 @@ internal sealed class PageChecksums
     }
 
     /// <summary>
-    /// The same as <see cref="VerifyPage"/> for the write-ahead file. SQLite verifies that only when it opens it, so
-    /// the checksums of the pages that were written since are kept in memory.
+    /// Verifies a page in the WAL. SQLite verifies the WAL only when opening it, so the checksums of pages written
+    /// since then are kept in memory.
     /// </summary>
     public bool VerifyFrame(long offset, ReadOnlySpan<byte> page) =>
         !_frames.TryGetValue(offset, out var stored) || stored == Compute(page);
@@ -151,7 +151,7 @@ internal sealed class PageChecksums
 
     public void ForgetFrame(long offset) => _frames.TryRemove(offset, out _);
 
-    /// <summary>The write-ahead file was cut to that many bytes.</summary>
+    /// <summary>Drops the checksums beyond the new WAL size, in bytes.</summary>
     public void TruncateFrames(long size)
     {
         foreach (var (offset, _) in _frames)
@@ -159,7 +159,7 @@ internal sealed class PageChecksums
                 ForgetFrame(offset);
     }
 
-    /// <summary>The handle stays open as long as any connection, because closing it would end SQLite's locks.</summary>
+    /// <summary>Returns a handle that outlives all connections, since closing it drops SQLite's locks.</summary>
     private SafeFileHandle OpenDatabase()
     {
         lock (Gate)

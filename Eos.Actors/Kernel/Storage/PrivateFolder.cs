@@ -1,12 +1,12 @@
 namespace Eos.Kernel;
 
-/// <summary>Keeps other users of the machine out of a folder with keys, metadata or contents of files.</summary>
+/// <summary>Restricts a folder that holds keys, metadata or file contents to its owner.</summary>
 internal static class PrivateFolder
 {
     private const UnixFileMode OfOthers = (UnixFileMode)0x3f; // 0077
 
-    /// <summary>Takes all rights from group and others.</summary>
-    /// <returns>False: the folder is another user's, read-only, or everybody's, as `/tmp` is.</returns>
+    /// <summary>Removes all permissions from group and others.</summary>
+    /// <returns>False if the folder belongs to another user, is read-only, or is shared like <c>/tmp</c>.</returns>
     public static bool TryClose(string path)
     {
         if (OperatingSystem.IsWindows())

@@ -31,15 +31,15 @@ public sealed class SqliteFile : IDisposable
 
     public bool InTransaction => raw.sqlite3_get_autocommit(_handle) == 0;
 
-    /// <summary>Opens the file, or makes it. <see cref="SqliteFailure"/> when that can't be.</summary>
-    /// <param name="patience">How long to wait for another process that has it open.</param>
+    /// <summary>Opens or creates the file. Throws <see cref="SqliteFailure"/> on error.</summary>
+    /// <param name="patience">How long to wait for another process's lock.</param>
     public static SqliteFile Open(string path, bool create, TimeSpan patience) => Open(path, create, patience, null);
 
-    /// <summary>Opens the file so that each read of a page is verified; see <see cref="PageChecksums"/>.</summary>
+    /// <summary>Opens the file with verification of every page read; see <see cref="PageChecksums"/>.</summary>
     internal static SqliteFile OpenVerified(string path, bool create, TimeSpan timeout) =>
         Open(path, create, timeout, ChecksumVfs.Name);
 
-    /// <summary>The bytes of a database and its write-ahead file.</summary>
+    /// <summary>Returns the total size of a database and its WAL, in bytes.</summary>
     internal static long SizeOf(string path) =>
         new[] { new FileInfo(path), new FileInfo(path + "-wal") }.Where(file => file.Exists).Sum(file => file.Length);
 
@@ -62,7 +62,7 @@ public sealed class SqliteFile : IDisposable
         return new SqliteFile(path, handle);
     }
 
-    /// <summary>The prepared statement for that text, ready to be bound.</summary>
+    /// <summary>Returns the cached prepared statement for the SQL text.</summary>
     public SqliteQuery Query(string sql)
     {
         if (_queries.TryGetValue(sql, out var known))
@@ -70,7 +70,7 @@ public sealed class SqliteFile : IDisposable
         return _queries[sql] = Prepare(sql);
     }
 
-    /// <summary>Pragmas are prepared again each time: SQLite carries some of them out while it prepares them.</summary>
+    /// <summary>Runs a statement. Pragmas are not cached, because SQLite runs some while preparing them.</summary>
     public void Run(string sql)
     {
         if (!sql.StartsWith("PRAGMA ", StringComparison.Ordinal))
@@ -89,7 +89,7 @@ public sealed class SqliteFile : IDisposable
         }
     }
 
-    /// <summary>The first column of the first row; 0 when there is none.</summary>
+    /// <summary>Returns the first column of the first row, or 0 if there is no row.</summary>
     public long Number(string sql)
     {
         using var rows = Query(sql).Rows();
@@ -103,7 +103,7 @@ public sealed class SqliteFile : IDisposable
         return rows.Next() && rows.Text(0) is not "ok" and var error ? error.ReplaceLineEndings(" ") : null;
     }
 
-    /// <summary>How many pages were written to the write-ahead file since this was asked last.</summary>
+    /// <summary>Returns the number of pages written to the WAL since the last call.</summary>
     public int TakePagesWritten()
     {
         var code = raw.sqlite3_db_status(_handle, PagesWritten, out var pages, out _, 1);
@@ -111,10 +111,10 @@ public sealed class SqliteFile : IDisposable
     }
 
     /// <summary>
-    /// Whether a write-ahead file of so many bytes is to be moved into the database. On a disk with little room that is
-    /// early: the move needs room as well, and the file is then written from its beginning.
+    /// Checks whether a WAL of <c>ahead</c> bytes needs a checkpoint. On a nearly full disk it is due early: the
+    /// checkpoint needs space too, and lets the WAL be reused.
     /// </summary>
-    /// <param name="defaultValue">The size at which it is moved where there is room.</param>
+    /// <param name="defaultValue">The threshold in bytes if there is enough free space.</param>
     internal bool IsCheckpointDue(long ahead, long defaultValue)
     {
         try
@@ -123,28 +123,27 @@ public sealed class SqliteFile : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false; // the next write meets the same disk, and tells
+            return false; // The next write reports the disk error.
         }
     }
 
     /// <summary>
-    /// From now on <see cref="Dispose"/> leaves the write-ahead file as it is; else that of the last connection moves
-    /// it into the database, and tells of no error.
+    /// Disables the checkpoint that the last connection runs in <see cref="Dispose"/>, which does not report errors.
     /// </summary>
     public void LeaveWriteAhead() => _ = raw.sqlite3_db_config(_handle, NoCheckpointOnClose, 1, out _);
 
-    /// <summary>From now on, long statements poll the condition and fail once it holds.</summary>
+    /// <summary>Makes long statements poll the condition and fail once it is true.</summary>
     internal void InterruptWhen(Func<bool> condition) =>
         raw.sqlite3_progress_handler(_handle, InstructionsPerPoll, _ => condition() ? 1 : 0, null);
 
-    /// <summary>Closes it and leaves the write-ahead file as it is.</summary>
+    /// <summary>Closes the file without a checkpoint.</summary>
     public void Abandon()
     {
         LeaveWriteAhead();
         Dispose();
     }
 
-    /// <summary>Rows that the last INSERT, UPDATE or DELETE changed.</summary>
+    /// <summary>The number of rows changed by the last INSERT, UPDATE or DELETE.</summary>
     public int Changes => raw.sqlite3_changes(_handle);
 
     private SqliteQuery Prepare(string sql)
@@ -154,13 +153,13 @@ public sealed class SqliteFile : IDisposable
     }
 
     /// <summary>
-    /// Writes the file again without gaps. SQLite's temporary file lies beside it: its default place may be small, or
-    /// memory.
+    /// Compacts the database. The temporary file goes in the same folder, because SQLite's default location may be
+    /// small or in memory.
     /// </summary>
     public void Vacuum()
     {
         var folder = System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!;
-        lock (TemporaryFolder) // SQLite has one for the whole process
+        lock (TemporaryFolder) // The setting is process-wide.
         {
             Run($"PRAGMA temp_store_directory = '{folder.Replace("'", "''", StringComparison.Ordinal)}'");
             try
@@ -188,7 +187,7 @@ public sealed class SqliteFile : IDisposable
     }
 }
 
-/// <summary>A prepared statement of a <see cref="SqliteFile"/>. Parameters count from 1, columns from 0.</summary>
+/// <summary>A prepared <see cref="SqliteFile"/> statement. Parameters count from 1, columns from 0.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteQuery
 {
@@ -210,7 +209,7 @@ public sealed class SqliteQuery
             value is null ? raw.sqlite3_bind_null(_statement, index) : raw.sqlite3_bind_text(_statement, index, value)
         );
 
-    /// <summary>An empty blob stays a blob: SQLite would take a null pointer for NULL.</summary>
+    /// <summary>Binds a blob. An empty one is special-cased, since SQLite treats a null pointer as NULL.</summary>
     public SqliteQuery Bind(int index, ReadOnlySpan<byte> value) =>
         Checked(
             value.IsEmpty
@@ -224,7 +223,7 @@ public sealed class SqliteQuery
         while (rows.Next()) { }
     }
 
-    /// <summary>Its rows, one after the other; dispose before the statement is used again.</summary>
+    /// <summary>Returns a cursor over the rows. Dispose it before reusing the statement.</summary>
     public SqliteRows Rows() => new(this);
 
     internal bool Step()
@@ -250,7 +249,7 @@ public sealed class SqliteQuery
     private SqliteQuery Checked(int code) => code == raw.SQLITE_OK ? this : throw _file.Failure(code);
 }
 
-/// <summary>The rows of a statement under way.</summary>
+/// <summary>A cursor over the rows of a running statement.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct SqliteRows(SqliteQuery query) : IDisposable
 {
@@ -269,21 +268,21 @@ public readonly struct SqliteRows(SqliteQuery query) : IDisposable
     public void Dispose() => query.Reset();
 }
 
-/// <summary>What SQLite refused, with the file it was about.</summary>
+/// <summary>The exception thrown for a SQLite error. Its message names the file.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqliteFailure(string file, int code, string text)
     : Exception($"SQLite file {file}: {text} (code {code})")
 {
-    /// <summary>Extended result code; its low byte is the primary one.</summary>
+    /// <summary>The extended result code. Its low byte is the primary code.</summary>
     public int Code { get; } = code;
 
-    /// <summary>Another process holds the file.</summary>
+    /// <summary>Whether another process has locked the file.</summary>
     public bool IsBusy => (Code & 0xff) is raw.SQLITE_BUSY or raw.SQLITE_LOCKED;
 
-    /// <summary>No space is left, for the moment.</summary>
+    /// <summary>Whether the disk is full, which may be temporary.</summary>
     public bool IsFull => (Code & 0xff) == raw.SQLITE_FULL;
 
-    /// <summary>The file is not what SQLite wrote, or not all of it. Anything else may pass.</summary>
+    /// <summary>Whether the file is corrupt or truncated. Other errors may be transient.</summary>
     public bool IsDamage =>
         (Code & 0xff) is raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB
         || Code is raw.SQLITE_IOERR_SHORT_READ or ChecksumVfs.ChecksumMismatch;

@@ -17,28 +17,28 @@ namespace Eos.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class StableStorage
 {
-    /// <summary>macOS: fsync leaves bytes in the drive's cache, this command writes them through.</summary>
+    /// <summary>F_FULLFSYNC on macOS, where fsync leaves data in the drive's cache.</summary>
     private const int FullFsync = 51;
 
-    /// <summary>Ends the name of what is being written and shall take another file's place.</summary>
+    /// <summary>The suffix of a temporary file that will replace another file.</summary>
     public const string NewSuffix = ".new";
 
     private const int BadHandle = 9;
     private const int DoNotNeed = 4;
     private const int CopySize = 1 << 20;
 
-    /// <summary>EINTR. No operation of ours ends with it, so it is no <see cref="Errno"/>.</summary>
+    /// <summary>EINTR.</summary>
     private const int Interrupted = 4;
 
     private const int CloseOnExec = 0x80000;
     private const int DirectoryOnly = 0x10000;
     private const int DirectoryOnlyArm = 0x4000;
 
-    /// <summary>Returns when the bytes and the size of an open file are on stable storage.</summary>
-    /// <param name="file">The open file.</param>
-    /// <param name="path">Named in the error.</param>
-    /// <exception cref="IOException">Its HResult is the errno. The file's bytes may be lost then: write them to a
-    ///     new file, or give them up.</exception>
+    /// <summary>Syncs the data and size of an open file to stable storage.</summary>
+    /// <param name="path">The path for error messages.</param>
+    /// <exception cref="IOException">
+    /// The HResult is the errno. The data may be lost; write it to a new file or discard it.
+    /// </exception>
     public static void FlushFile(SafeFileHandle file, string path)
     {
         if (OperatingSystem.IsWindows())
@@ -62,10 +62,10 @@ public static partial class StableStorage
     }
 
     /// <summary>
-    /// Returns when the names in a folder are on stable storage. Does nothing where the system is not Linux, and where
-    /// a folder can't be synced at all: it may not be read, or its file system knows no such call.
+    /// Syncs a folder's entries to stable storage. Does nothing except on Linux, or if the folder is unreadable or its
+    /// file system cannot sync folders.
     /// </summary>
-    /// <exception cref="IOException">Its HResult is the errno.</exception>
+    /// <exception cref="IOException">The HResult is the errno.</exception>
     public static void FlushFolder(string path)
     {
         if (!OperatingSystem.IsLinux())
@@ -82,7 +82,7 @@ public static partial class StableStorage
         }
         catch (IOException failure) when (failure.HResult is (int)Errno.Invalid or BadHandle)
         {
-            // a file system without syncing of folders
+            // The file system does not support syncing folders.
         }
         finally
         {
@@ -90,11 +90,8 @@ public static partial class StableStorage
         }
     }
 
-    /// <summary>
-    /// Makes a folder, and those above it that are missing. Its name is on stable storage when this returns, also if it
-    /// was there.
-    /// </summary>
-    /// <exception cref="IOException">It is not there then, or its name may be lost.</exception>
+    /// <summary>Creates a folder and any missing parents, and syncs its name, even if it already existed.</summary>
+    /// <exception cref="IOException">The folder does not exist, or its name may not be durable.</exception>
     public static void CreateFolder(string path)
     {
         if (Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) is not { } above)
@@ -116,10 +113,9 @@ public static partial class StableStorage
     }
 
     /// <summary>
-    /// Gives a file these bytes, on stable storage when this returns. After a power cut in between it has them or those
-    /// of before.
+    /// Replaces a file's contents atomically and durably. After a power loss, it has the old or the new contents.
     /// </summary>
-    /// <exception cref="IOException">It has the one or the other.</exception>
+    /// <exception cref="IOException">The file has either the old or the new contents.</exception>
     public static void WriteFile(string path, ReadOnlySpan<byte> bytes)
     {
         var fresh = path + NewSuffix;
@@ -141,8 +137,8 @@ public static partial class StableStorage
     }
 
     /// <summary>
-    /// Has a file's bytes read from the disk from now on, not from the system's memory: for a file of which an fsync
-    /// may have failed. Closing it here ends all locks that this process has on it.
+    /// Drops a file's cached pages, for use after an fsync may have failed. The file is opened and closed, which
+    /// releases all of this process's locks on it.
     /// </summary>
     public static void Forget(string path)
     {
@@ -153,21 +149,21 @@ public static partial class StableStorage
         LostBlocks.Clear(path);
     }
 
-    /// <summary>Has the bytes of an open file read from the disk from now on. Does nothing except on Linux.</summary>
+    /// <summary>Drops the cached pages of an open file. Does nothing except on Linux.</summary>
     internal static void DropCache(SafeFileHandle file)
     {
         if (!OperatingSystem.IsLinux())
             return;
-        // Only what is not about to be written can be forgotten; whether that write succeeds shows in what is read.
+        // Only clean pages can be dropped. Later reads show whether the sync succeeded.
         _ = fsync(file);
         _ = posix_fadvise(file, 0, 0, DoNotNeed);
     }
 
     /// <summary>
-    /// Writes the bytes of a file that the disk has over themselves, and returns when they are on stable storage: for a
-    /// file of which an fsync may have failed, and that shall be written on. Nobody else may write to it meanwhile.
+    /// Rewrites a file with its on-disk contents and syncs it, so that it can be written again after a failed fsync.
+    /// There must be no other writer.
     /// </summary>
-    /// <exception cref="IOException">What was on stable storage still is.</exception>
+    /// <exception cref="IOException">Data that was already durable is unaffected.</exception>
     public static void WriteAgain(string path)
     {
         using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
@@ -182,7 +178,7 @@ public static partial class StableStorage
     {
         using var absence = WorkQueue.StepAside();
         if (OperatingSystem.IsMacOS() && fcntl(handle, FullFsync) == 0)
-            return; // some file systems know only fsync
+            return; // Otherwise use fsync, the only call that some file systems support.
         while (fsync(handle) != 0)
         {
             if (Marshal.GetLastPInvokeError() != Interrupted)

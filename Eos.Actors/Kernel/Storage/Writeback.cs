@@ -17,7 +17,7 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
 
     private long _pendingBytes;
 
-    /// <exception cref="IOException">Data may be lost, and a later sync may not report that.</exception>
+    /// <exception cref="IOException">Data may be lost, and a later sync may not report the loss.</exception>
     public static void Start(SafeFileHandle file)
     {
         // The exception has no errno, because SQLite would retry after ENOSPC as if nothing were lost.
@@ -25,8 +25,8 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
             throw new IOException($"data could not be written to the disk: {error.Text()}");
     }
 
-    /// <param name="length">0: up to the end of the file.</param>
-    /// <returns>An error by which data may be lost. Null: it has started, or is not supported.</returns>
+    /// <param name="length">The number of bytes, or 0 for the rest of the file.</param>
+    /// <returns>An error that may mean data loss, or null if writeback has started or is not supported.</returns>
     public static Errno? TryStart(SafeFileHandle file, long offset, long length)
     {
         if (!OperatingSystem.IsLinux() || sync_file_range(file, offset, length, StartWriting) == 0)
@@ -36,7 +36,7 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
         return error is Errno.InputOutput or Errno.NoSpace or Errno.QuotaExceeded ? error : null;
     }
 
-    /// <summary>Call it after each write.</summary>
+    /// <summary>Counts written bytes. Call it after each write.</summary>
     public void Add(long bytes)
     {
         _pendingBytes += bytes;
@@ -56,7 +56,7 @@ internal sealed partial class Writeback(Func<SafeFileHandle> file)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The write has succeeded, so a file that can't be opened now must not fail it.
+            // The write has succeeded, so a failure to open the file must not fail it.
             return null;
         }
     }

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Time since the machine was started: it never jumps, and goes on while the machine is suspended (CLOCK_BOOTTIME). For
-/// leases and timeouts; its instants say nothing about the date.
+/// A monotonic clock that counts from boot and includes suspended time (CLOCK_BOOTTIME). Use it for leases and
+/// timeouts; its values are not dates.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class BootClock : IClock

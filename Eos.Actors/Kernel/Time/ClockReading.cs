@@ -1,13 +1,13 @@
 namespace Eos.Kernel;
 
-/// <summary>The wall clock beside the boot clock, which never jumps. Times are seconds since 1970.</summary>
-/// <param name="BootId">Changes when the machine restarts.</param>
-/// <param name="BootTime">When the machine started, by the wall clock. It changes only when that clock is set.</param>
+/// <summary>A wall clock reading paired with the monotonic boot clock. Times are Unix seconds.</summary>
+/// <param name="BootId">An id that changes when the machine restarts.</param>
+/// <param name="BootTime">The wall clock time of the boot. It changes only when the clock is set.</param>
 internal readonly record struct ClockReading(string BootId, long BootTime, long Time)
 {
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
 
-    /// <summary>Without an id from the kernel, each process counts as a restart of the machine.</summary>
+    /// <summary>The kernel's boot id. If there is none, each process start counts as a reboot.</summary>
     private static readonly string ThisBoot = File.Exists(BootIdFile)
         ? File.ReadAllText(BootIdFile).Trim()
         : Guid.NewGuid().ToString();

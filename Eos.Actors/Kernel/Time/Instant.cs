@@ -10,7 +10,7 @@ public readonly record struct Instant(long Nanoseconds) : IComparable<Instant>
     /// <summary>Whole seconds, rounded down.</summary>
     public long Seconds => Math.DivRem(Nanoseconds, 1_000_000_000, out var rest) - (rest < 0 ? 1 : 0);
 
-    /// <summary>What remains above <see cref="Seconds"/>: 0 to 999 999 999.</summary>
+    /// <summary>The nanoseconds after <see cref="Seconds"/>, from 0 to 999,999,999.</summary>
     public int NanosecondOfSecond => (int)(Nanoseconds - Seconds * 1_000_000_000);
 
     public DateTimeOffset ToDateTimeOffset() => DateTimeOffset.UnixEpoch.AddTicks(Nanoseconds / 100);

@@ -2,10 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Kernel;
 
-/// <summary>
-/// Holds what moves bytes, outside of actors' turns, to a rate: one transfer, or all that share it. Safe for concurrent
-/// use.
-/// </summary>
+/// <summary>Limits the byte rate of one or more transfers that run outside actors. Thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Pacer
 {
@@ -14,9 +11,9 @@ public sealed class Pacer
     private readonly long _start;
     private TokenBucket? _bucket;
 
-    /// <param name="rate">Bytes a second; 0: as fast as it goes.</param>
-    /// <param name="burst">What may be ahead of the rate.</param>
-    /// <param name="clock">The system's if there is no other.</param>
+    /// <param name="rate">Bytes per second, or 0 for no limit.</param>
+    /// <param name="burst">How far transfers may run ahead of the rate.</param>
+    /// <param name="clock">The clock, or null for the system clock.</param>
     public Pacer(ulong rate, TimeSpan burst, TimeProvider? clock = null)
     {
         _clock = clock ?? TimeProvider.System;
@@ -25,7 +22,7 @@ public sealed class Pacer
             _bucket = TokenBucket.Full(rate, burst, TimeSpan.Zero);
     }
 
-    /// <summary>Bytes have gone; returns when more may go.</summary>
+    /// <summary>Records transferred bytes and waits until the rate allows more.</summary>
     public ValueTask WentAsync(long bytes, CancellationToken cancel)
     {
         TimeSpan wait;

@@ -3,18 +3,18 @@ using System.Diagnostics;
 namespace Eos.Kernel;
 
 /// <summary>
-/// Lets background work use what users leave of a disk. While users are there, it pauses for a multiple of the time
-/// that its own work took, so a slow or busy disk gets longer pauses. Safe for concurrent use.
+/// Throttles background work on a disk while users are active. Each pause is a multiple of the time that the work took,
+/// so a slow or busy disk gets longer pauses. Thread-safe.
 /// </summary>
 internal sealed class Throttle
 {
-    /// <summary>With users, all background work together takes a quarter of the time.</summary>
+    /// <summary>The ratio of pause to work, which limits all background work to a quarter of the time.</summary>
     private const int PauseFactor = 3;
 
-    /// <summary>Longer than the time between two notes of a transfer that goes on.</summary>
+    /// <summary>How long user activity counts as current. It exceeds the interval at which transfers report.</summary>
     private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Timers can't keep shorter pauses.</summary>
+    /// <summary>The min work time before a pause, since timers cannot measure shorter pauses.</summary>
     private static readonly TimeSpan LeastWork = TimeSpan.FromMilliseconds(1);
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
@@ -23,13 +23,13 @@ internal sealed class Throttle
     private readonly Lock _lock = new();
     private long _lastUser;
 
-    /// <summary>When the last of the pauses ends, counted from <see cref="_created"/>.</summary>
+    /// <summary>The time at which the latest pause ends, relative to <see cref="_created"/>.</summary>
     private TimeSpan _free;
 
     public bool HasUsers =>
         Volatile.Read(ref _lastUser) is var last and not 0 && Stopwatch.GetElapsedTime(last) < Remembered;
 
-    /// <summary>A moment to give to <see cref="YieldAsync"/>.</summary>
+    /// <summary>The current timestamp, for <see cref="YieldAsync"/>.</summary>
     public static long Now => Stopwatch.GetTimestamp();
 
     public void NoteUser() => Volatile.Write(ref _lastUser, Now);
@@ -37,8 +37,8 @@ internal sealed class Throttle
     /// <summary>Whether <see cref="YieldAsync"/> would pause now.</summary>
     public bool IsDue(long since) => HasUsers && Stopwatch.GetElapsedTime(since) >= LeastWork;
 
-    /// <summary>Pauses for the work that was done since a moment, if users are there.</summary>
-    /// <returns>The moment from which work counts for the next pause.</returns>
+    /// <summary>Pauses in proportion to the work done since a timestamp, if users are active.</summary>
+    /// <returns>The timestamp to pass to the next call.</returns>
     public async ValueTask<long> YieldAsync(long since, CancellationToken cancel)
     {
         var worked = Stopwatch.GetElapsedTime(since);
@@ -50,7 +50,7 @@ internal sealed class Throttle
         return Now;
     }
 
-    /// <summary>Each pause ends after those that have begun before it, so that workers take turns.</summary>
+    /// <summary>Returns the length of a pause. It ends after all earlier pauses, so that workers take turns.</summary>
     public TimeSpan PauseAfter(TimeSpan worked, TimeSpan now)
     {
         lock (_lock)

@@ -1,6 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>What can be done to a key whatever it holds, and to all of them.</summary>
+/// <summary>The commands that apply to keys of any type, or to all keys.</summary>
 internal static class AnyKey
 {
     public static readonly Command[] Commands =
@@ -54,7 +54,9 @@ internal static class AnyKey
         bool IsMeant(KvRow row) => paging.Fits(row.Key.Span) && paging.Fits((KeyType)row.Value.Span[0]);
     }
 
-    /// <summary>Keys from a place on that begin as the pattern demands; the descriptors as values.</summary>
+    /// <summary>
+    /// Returns the keys at or after <c>from</c> that have the pattern's literal prefix, with their descriptors.
+    /// </summary>
     private static IEnumerable<KvRow> Matching(UserSpace space, ReadOnlyMemory<byte> pattern, ReadOnlyMemory<byte> from)
     {
         var literal = Pattern.Literal(pattern.Span).ToArray();
@@ -69,8 +71,8 @@ internal static class AnyKey
     }
 
     /// <summary>
-    /// Everything but the configuration goes, at once: within a transaction. Outside of one the endpoint asks for it in
-    /// parts (<see cref="KvProtocol.ClearKeys"/>).
+    /// Deletes everything but the configuration in one step, for use in transactions. Otherwise the endpoint deletes in
+    /// batches with <see cref="KvProtocol.ClearKeys"/>.
     /// </summary>
     private static Reply FlushAll(UserSpace space, Request r)
     {
@@ -80,8 +82,7 @@ internal static class AnyKey
     }
 
     /// <summary>
-    /// For debugging: what is stored under a key of <see cref="RawScan"/>. A row has one version, and none when it is
-    /// deleted.
+    /// Returns the value of a <see cref="RawScan"/> key, for debugging. A row has one version, or none once deleted.
     /// </summary>
     private static Reply RawVersions(UserSpace space, Request r) =>
         space.Rows.Get(r[1]) is { } value
@@ -93,9 +94,7 @@ internal static class AnyKey
             )
             : Reply.Array();
 
-    /// <summary>
-    /// For debugging: the rows as they are stored, of the user space alone. Nothing that was deleted is still there.
-    /// </summary>
+    /// <summary>Lists the raw rows of the user key space, for debugging. There are no tombstones.</summary>
     private static Reply RawScan(UserSpace space, Request r)
     {
         var count = (long)RawDefault;

@@ -42,12 +42,12 @@ public sealed class Command
     public Arity Arity { get; }
     public Access Access { get; }
 
-    /// <summary>What its reply takes in memory at most, when it is part of an entry; 0: next to nothing.</summary>
+    /// <summary>The max memory of the command's reply in a log entry, in bytes, or 0 if negligible.</summary>
     public long Yields { get; }
     internal Func<UserSpace, Request, Reply> Run { get; }
 }
 
-/// <summary>Every data command, by name.</summary>
+/// <summary>The table of all data commands, by name.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CommandTable
 {
@@ -76,7 +76,7 @@ public static class CommandTable
     public static Command? Find(Request request) =>
         request.Count > 0 && ByBytes.TryGetValue(request[0], out var command) ? command : null;
 
-    /// <summary>Runs one command; what is wrong with it is its reply.</summary>
+    /// <summary>Runs one command. Errors are returned as the reply.</summary>
     internal static Reply Run(UserSpace space, Request request, Access allowed)
     {
         if (Find(request) is not { } command)

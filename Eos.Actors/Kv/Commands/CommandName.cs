@@ -5,8 +5,8 @@ using System.Text;
 namespace Eos.Kv;
 
 /// <summary>
-/// Names of commands are the same in any case, and with a hyphen or an underscore. Looked up by the bytes of a request,
-/// without making text of them.
+/// Compares command names, ignoring case and treating <c>-</c> and <c>_</c> as equal. It can compare the bytes of a
+/// request without allocating a string.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CommandName : IEqualityComparer<string>, IAlternateEqualityComparer<ReadOnlySpan<byte>, string>

@@ -1,6 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>Settings of the whole group, set by hand while it runs. Values are not judged here.</summary>
+/// <summary>The commands for group-wide settings that are changed at run time. Values are not validated.</summary>
 internal static class Configuration
 {
     public static readonly Command[] Commands =

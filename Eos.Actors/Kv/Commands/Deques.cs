@@ -1,8 +1,8 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// Keys that hold a row of values, open at both ends. Element i lies at the descriptor's First + i; the first push is
-/// in the middle of the numbers.
+/// The deque commands. Element i is stored at the descriptor's <c>First</c> + i. The first element is placed in the
+/// middle of the 64-bit range.
 /// </summary>
 internal static class Deques
 {
@@ -84,7 +84,7 @@ internal static class Deques
         return Reply.Integer(head.Size);
     }
 
-    /// <summary>Pages from the last element towards the first; the elements of a page in their order.</summary>
+    /// <summary>Returns pages from back to front. Within a page, the elements are in forward order.</summary>
     private static Reply ScanBack(UserSpace space, Request r)
     {
         if (Paging.Read(r, 2, null, out var paging) is { } wrong)

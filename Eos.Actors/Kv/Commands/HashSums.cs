@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Eos.Kv;
 
-/// <summary>Numbers in the fields of hashes.</summary>
+/// <summary>The commands that increment numeric hash fields.</summary>
 internal static class HashSums
 {
     public static readonly Command[] Commands =
@@ -13,7 +13,7 @@ internal static class HashSums
         new("hincrbyfloat", Arity.Exactly(4), Access.Write, AddReal),
     ];
 
-    /// <summary>Adds to the field at a word; the key stands at word 1 or before the field.</summary>
+    /// <summary>Increments the field at argument index <c>field</c>. The key is the argument before it.</summary>
     private static Reply Add(UserSpace space, Request r, int field, out long sum)
     {
         sum = 0;
@@ -33,7 +33,7 @@ internal static class HashSums
         return Reply.Integer(sum);
     }
 
-    /// <summary>The sum of the new values; a triple that is refused counts as nothing.</summary>
+    /// <summary>Applies each increment and returns the sum of the new values. Failed increments are skipped.</summary>
     private static Reply AddMany(UserSpace space, Request r)
     {
         var total = 0L;

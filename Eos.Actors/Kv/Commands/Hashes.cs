@@ -1,6 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>Keys that hold fields with values.</summary>
+/// <summary>The hash commands.</summary>
 internal static class Hashes
 {
     public static readonly Command[] Commands =
@@ -28,7 +28,7 @@ internal static class Hashes
         new("hclone", Arity.Exactly(3), Access.Write, Clone),
     ];
 
-    /// <summary>Field and value.</summary>
+    /// <summary>Returns a row's field and value as two replies.</summary>
     public static IEnumerable<Reply> Pair(KvRow row) => [Reply.Bulk(row.Key), Reply.Bulk(row.Value)];
 
     public static Reply Get(UserSpace space, ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) =>
@@ -36,7 +36,7 @@ internal static class Hashes
             ? Reply.BulkOrNil(space.Rows.Get(Keys.Field(key, field)))
             : Reply.WrongType;
 
-    /// <summary>Sets a field of an open hash; whether it is new. The caller saves the descriptor.</summary>
+    /// <summary>Sets a field and returns whether it is new. The caller saves the descriptor.</summary>
     public static bool Put(
         UserSpace space,
         ReadOnlySpan<byte> key,
@@ -53,7 +53,7 @@ internal static class Hashes
         return created;
     }
 
-    /// <summary>Removes a field of an open hash; whether it was there. The caller saves the descriptor.</summary>
+    /// <summary>Removes a field and returns whether it existed. The caller saves the descriptor.</summary>
     public static bool Drop(UserSpace space, ReadOnlySpan<byte> key, ref KeyHead head, ReadOnlySpan<byte> field)
     {
         if (!space.Rows.Delete(Keys.Field(key, field)))

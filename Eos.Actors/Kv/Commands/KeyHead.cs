@@ -3,7 +3,7 @@ using System.ComponentModel;
 
 namespace Eos.Kv;
 
-/// <summary>What a key of the user space holds. The numbers are stored: append only.</summary>
+/// <summary>The type of a user key. The numbers are stored, so new values may only be appended.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum KeyType
 {
@@ -17,9 +17,9 @@ public enum KeyType
     VersionedHash = 7,
 }
 
-/// <summary>The descriptor of a key that holds many things.</summary>
-/// <param name="Size">How many.</param>
-/// <param name="First">Deque: the place of its first element. Versioned hash: its version.</param>
+/// <summary>The descriptor of a collection key.</summary>
+/// <param name="Size">The number of elements.</param>
+/// <param name="First">The index of a deque's first element, or the version of a versioned hash.</param>
 internal readonly record struct KeyHead(KeyType Type, ulong Size, ulong First)
 {
     public static KeyHead Parse(ReadOnlySpan<byte> bytes) =>
@@ -38,7 +38,7 @@ internal readonly record struct KeyHead(KeyType Type, ulong Size, ulong First)
         return bytes;
     }
 
-    /// <summary>As TYPE names it.</summary>
+    /// <summary>Returns the name that the TYPE command reports.</summary>
     public static string Name(KeyType type) =>
         type switch
         {

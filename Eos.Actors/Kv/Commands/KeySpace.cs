@@ -1,6 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>The rows of a machine with their digest; the only way in which anything changes a store.</summary>
+/// <summary>Wraps a store and keeps its digest up to date. All changes must go through this class.</summary>
 internal sealed class Rows(IKvStore store)
 {
     public IKvStore Store => store;
@@ -15,7 +15,7 @@ internal sealed class Rows(IKvStore store)
         store.Put(key, value);
     }
 
-    /// <summary>A row that is known not to be there, so that nobody has to look.</summary>
+    /// <summary>Adds a row that is known not to exist, without reading the store.</summary>
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Digest = Digest.With(key, value);
@@ -30,7 +30,7 @@ internal sealed class Rows(IKvStore store)
         return true;
     }
 
-    /// <summary>A row that is known to be there with that value, so that nobody has to look.</summary>
+    /// <summary>Deletes a row whose value is known, without reading the store.</summary>
     public void Delete(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Digest = Digest.Without(key, value);
@@ -39,8 +39,8 @@ internal sealed class Rows(IKvStore store)
 }
 
 /// <summary>
-/// Half of the world: every key it is given is put behind its own first byte, so nothing done through it can reach the
-/// other half.
+/// The user or the system part of the store. Every key is prefixed with the space's own byte, so one space cannot reach
+/// the other.
 /// </summary>
 internal sealed class KeySpace(Rows rows, byte space)
 {
@@ -58,17 +58,19 @@ internal sealed class KeySpace(Rows rows, byte space)
 
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Put(Inside(key), value);
 
-    /// <summary>Puts a row whose key is known to be new: no look at the store.</summary>
+    /// <summary>Adds a row that is known not to exist, without reading the store.</summary>
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Add(Inside(key), value);
 
-    /// <summary>Whether there was a row.</summary>
+    /// <summary>Deletes a row and returns whether it existed.</summary>
     public bool Delete(ReadOnlySpan<byte> key) => rows.Delete(Inside(key));
 
-    /// <summary>Deletes a row that is known to be there with that value.</summary>
+    /// <summary>Deletes a row whose value is known.</summary>
     public void Delete(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Delete(Inside(key), value);
 
-    /// <summary>Rows whose key begins with <paramref name="prefix"/>, from the one at prefix + <paramref name="from"/>
-    /// on; keys without the prefix. Lazy: whoever changes rows meanwhile takes a list first.</summary>
+    /// <summary>
+    /// Lazily enumerates the rows under <paramref name="prefix"/>, starting at <paramref name="from"/>, with the prefix
+    /// removed. Copy the result to a list before changing rows.
+    /// </summary>
     public IEnumerable<KvRow> Under(byte[] prefix, ReadOnlyMemory<byte> from = default)
     {
         var first = new byte[1 + prefix.Length + from.Length];
@@ -81,8 +83,8 @@ internal sealed class KeySpace(Rows rows, byte space)
     }
 
     /// <summary>
-    /// The first rows from a place on, in a list that is short in rows and in bytes; empty when there are no more. They
-    /// may be changed at once.
+    /// Returns the next batch of rows, limited in count and bytes, or an empty list at the end. The caller may change
+    /// the rows while using the list.
     /// </summary>
     public List<KvRow> Piece(byte[] prefix, ReadOnlyMemory<byte> from, Allowance allowance)
     {
@@ -98,9 +100,11 @@ internal sealed class KeySpace(Rows rows, byte space)
         return piece;
     }
 
-    /// <summary>Deletes rows under the prefix, in their order, as far as the allowance goes: one pass, which brings the
-    /// values that the digest needs. Returns how many.</summary>
-    /// <param name="gone">Told each of them.</param>
+    /// <summary>
+    /// Deletes rows under the prefix in key order until the budget is spent, and returns their count. A single pass
+    /// also reads the values that the digest needs.
+    /// </summary>
+    /// <param name="gone">Called for each deleted row.</param>
     public ulong Clear(byte[] prefix, Allowance allowance, Action<KvRow>? gone = null)
     {
         var count = 0ul;
@@ -121,10 +125,10 @@ internal sealed class KeySpace(Rows rows, byte space)
         return count;
     }
 
-    /// <summary>The first key behind that one.</summary>
+    /// <summary>Returns the smallest key greater than <c>key</c>.</summary>
     public static byte[] Behind(ReadOnlyMemory<byte> key) => [.. key.Span, 0];
 
-    /// <summary>The key in the store; good until the next one is made.</summary>
+    /// <summary>Returns the key with the space's prefix. It is valid until the next call.</summary>
     private ReadOnlySpan<byte> Inside(ReadOnlySpan<byte> key)
     {
         if (_key.Length <= key.Length)
@@ -135,7 +139,7 @@ internal sealed class KeySpace(Rows rows, byte space)
     }
 
     /// <summary>
-    /// The first key behind all that begin with the prefix. A space's own byte is never 255, so there is one.
+    /// Returns the smallest key after all keys with the prefix. It exists, as a space's byte is never 255.
     /// </summary>
     private static byte[] After(ReadOnlySpan<byte> prefix)
     {

@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Kv;
 
-/// <summary>Bytes of a kind that this release has no row for: they were written by a later one.</summary>
+/// <summary>The exception thrown for data of an unknown kind, which a later release wrote.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UnknownKindException(string what, uint kind)
     : Exception(
@@ -15,7 +15,7 @@ public sealed class UnknownKindException(string what, uint kind)
     public uint Kind { get; } = kind;
 }
 
-/// <summary>A table of kinds: the number in the bytes, and how the type is written and read.</summary>
+/// <summary>Encodes and decodes the subtypes of <c>T</c>, each tagged with its kind number.</summary>
 internal sealed class Kinds<T>
     where T : class
 {

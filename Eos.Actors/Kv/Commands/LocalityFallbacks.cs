@@ -1,8 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>
-/// Locality hashes that are being filled from an ordinary hash: each command looks at both or moves a field across.
-/// </summary>
+/// <summary>The commands for migrating a hash to a locality hash. Each uses both hashes or moves a field.</summary>
 internal static class LocalityFallbacks
 {
     public static readonly Command[] Commands =
@@ -20,7 +18,7 @@ internal static class LocalityFallbacks
     }
 
     /// <summary>
-    /// From the locality hash, or, if it is not there, from the fallback: as QuarkDB does it, one of the two.
+    /// Deletes the field from the locality hash or else from the fallback, never both, as in QuarkDB.
     /// </summary>
     private static Reply Delete(UserSpace space, Request r)
     {
@@ -38,7 +36,7 @@ internal static class LocalityFallbacks
     }
 
     /// <summary>
-    /// A fallback that is no hash is left alone, and so is a field of it whose new place was refused.
+    /// Sets the field and deletes it from the fallback, unless the set fails or the fallback is not a hash.
     /// </summary>
     private static Reply Set(UserSpace space, Request r)
     {

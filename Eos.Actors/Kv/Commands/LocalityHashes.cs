@@ -1,8 +1,8 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// Hashes whose values lie in the order of a hint, so that what is read together lies together. A second row per field
-/// remembers its hint.
+/// The commands for locality hashes, which store values in the order of a hint, so that related values are adjacent. A
+/// second row per field records its hint.
 /// </summary>
 internal static class LocalityHashes
 {
@@ -19,7 +19,7 @@ internal static class LocalityHashes
         new("lhscan", Arity.AtLeast(3), Access.Read, Scan),
     ];
 
-    /// <summary>The value of field r[2] of key r[1]. A right hint saves one look.</summary>
+    /// <summary>Returns field <c>r[2]</c> of key <c>r[1]</c>. A correct hint saves one read.</summary>
     public static Reply Get(UserSpace space, Request r, ReadOnlySpan<byte> hint)
     {
         if (!space.Open(r[1], KeyType.LocalityHash, out _))
@@ -32,8 +32,7 @@ internal static class LocalityHashes
     }
 
     /// <summary>
-    /// Sets a field of an open hash, moving it when its hint is another; whether it is new. The caller saves the
-    /// descriptor.
+    /// Sets a field, moving it if its hint changed, and returns whether it is new. The caller saves the descriptor.
     /// </summary>
     public static bool Put(
         UserSpace space,
@@ -55,7 +54,7 @@ internal static class LocalityHashes
         return old is null;
     }
 
-    /// <summary>Removes a field of an open hash; whether it was there. The caller saves the descriptor.</summary>
+    /// <summary>Removes a field and returns whether it existed. The caller saves the descriptor.</summary>
     public static bool Drop(UserSpace space, ReadOnlySpan<byte> key, ref KeyHead head, ReadOnlySpan<byte> field)
     {
         var index = Keys.Hint(key, field);
@@ -129,7 +128,7 @@ internal static class LocalityHashes
         );
     }
 
-    /// <summary>hint##field as QuarkDB writes it, where a bar takes the next byte as it is.</summary>
+    /// <summary>Formats a cursor as <c>hint##field</c>, with <c>|</c> as the escape character, as in QuarkDB.</summary>
     private static byte[] ToCursor(ReadOnlySpan<byte> place)
     {
         var (hint, field) = Keys.Unhinted(place);
@@ -145,7 +144,7 @@ internal static class LocalityHashes
         return [.. bytes];
     }
 
-    /// <summary>The place of a cursor; one without a field is before all of its hint.</summary>
+    /// <summary>Converts a cursor to a row key. A cursor without a field precedes all rows of its hint.</summary>
     private static byte[] FromCursor(ReadOnlySpan<byte> cursor)
     {
         var hint = new List<byte>(cursor.Length);

@@ -3,22 +3,24 @@ using System.Buffers.Text;
 namespace Eos.Kv;
 
 /// <summary>
-/// Reads in pages: where to go on, how many, which. A cursor is `0` (begin; or: that was all) or `next:` and the first
-/// key of the page. SCAN, HSCAN and SSCAN give numbers instead (<see cref="ScanCursors"/>) and take both.
+/// The cursor, count and filter of a paged read. A cursor is <c>0</c> (start or end) or <c>next:</c> followed by the
+/// page's first key. SCAN, HSCAN and SSCAN accept both, but return numbers (<see cref="ScanCursors"/>).
 /// </summary>
 internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, ReadOnlyMemory<byte>? Match)
 {
     private const int DefaultCount = 100;
     private const int MaxCount = 1_000_000;
 
-    /// <summary>The cursor as a number; 0: <see cref="From"/> counts.</summary>
+    /// <summary>The numeric cursor, or 0 if <see cref="From"/> applies.</summary>
     private ulong Number { get; init; }
 
-    /// <summary>Only keys of this type, as TYPE names it; null: of any.</summary>
+    /// <summary>The key type to match, as TYPE reports it, or null for any.</summary>
     private string? Type { get; init; }
 
-    /// <summary>Reads the cursor at a word and the options behind it; a reply when they are wrong.</summary>
-    /// <param name="option">The name of the option that takes a pattern; null if there is none.</param>
+    /// <summary>
+    /// Parses the cursor argument and the options after it. Returns an error reply, or null if valid.
+    /// </summary>
+    /// <param name="option">The name of the option that takes a pattern, or null.</param>
     public static Reply? Read(Request request, int cursor, string? option, out Paging paging)
     {
         var wrong = ReadOptions(request, cursor + 1, option, out paging);
@@ -29,7 +31,7 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
         return wrong;
     }
 
-    /// <summary>The same for SCAN, HSCAN and SSCAN, whose cursor may be a number.</summary>
+    /// <summary>Parses the arguments of SCAN, HSCAN or SSCAN, whose cursor may be a number.</summary>
     public static Reply? ReadScan(Request request, int cursor, out Paging paging)
     {
         var arg = request[cursor];
@@ -70,8 +72,8 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
 
     public bool Fits(ReadOnlySpan<byte> text) => Match is not { } pattern || Pattern.Fits(pattern.Span, text);
 
-    /// <summary>A page for SCAN, HSCAN or SSCAN: the next cursor as a number, and what each row gives.</summary>
-    /// <param name="rows">The rows that are scanned, from a key on.</param>
+    /// <summary>Returns a page for SCAN, HSCAN or SSCAN, with a numeric cursor.</summary>
+    /// <param name="rows">Enumerates the rows from a given key.</param>
     public Reply Scan(
         UserSpace space,
         Func<ReadOnlyMemory<byte>, IEnumerable<KvRow>> rows,
@@ -81,7 +83,7 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
         var from = From;
         if (Number != 0)
         {
-            // an empty page with the same cursor: the client asks again, and the search goes on
+            // Return an empty page with the same cursor, so that the client's next request resumes the search.
             if (space.Cursors.Find(Number, rows) is not { } found)
                 return Reply.Array(ScanCursors.Text(Number), Reply.Array());
             from = found;
@@ -89,8 +91,8 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
         return Page(space, rows(from), give, row => ScanCursors.Text(space.Cursors.Give(row.Key)));
     }
 
-    /// <summary>A page of rows that begin at the cursor: the next cursor and what each row gives.</summary>
-    /// <param name="next">The cursor of a page that begins with that row.</param>
+    /// <summary>Returns the next cursor and the replies for one page of rows.</summary>
+    /// <param name="next">Returns the cursor of the page that starts at a given row.</param>
     public Reply Page(
         UserSpace space,
         IEnumerable<KvRow> rows,
@@ -116,9 +118,7 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
         return Reply.Array(Reply.Bulk("0"), Reply.Array(items));
     }
 
-    /// <summary>
-    /// The first rows, until they take a page; two at least, so that whoever begins with the last one gets on.
-    /// </summary>
+    /// <summary>Returns one page of rows, but at least two, so that resuming at the last one makes progress.</summary>
     public static IEnumerable<KvRow> Within(IEnumerable<KvRow> rows, Func<KvRow, long> size)
     {
         var taken = 0L;

@@ -3,18 +3,18 @@ using System.ComponentModel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Patterns of keys as Redis has them: * ? [abc] [^a] [a-z], and a backslash takes the next byte as it is.
+/// Matches Redis glob patterns: <c>*</c>, <c>?</c>, <c>[abc]</c>, <c>[^a]</c>, <c>[a-z]</c> and backslash escapes.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Pattern
 {
-    /// <summary>The bytes with which everything that fits must begin.</summary>
+    /// <summary>Returns the literal prefix that every match starts with.</summary>
     public static ReadOnlySpan<byte> Literal(ReadOnlySpan<byte> pattern) =>
         pattern.IndexOfAny("*?[\\"u8) is var special && special < 0 ? pattern : pattern[..special];
 
     /// <summary>
-    /// Whether the whole of the key fits. One star is remembered at a time, so the cost is at most the product of the
-    /// lengths.
+    /// Checks whether the whole key matches. It backtracks only to the last <c>*</c>, so the cost is at most the
+    /// product of the lengths.
     /// </summary>
     public static bool Fits(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> key)
     {

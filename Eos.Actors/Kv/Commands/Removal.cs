@@ -1,14 +1,13 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// Takes keys away with all that they hold, as far as an allowance goes. What is left is whole: a collection that has
-/// lost a part says so in its descriptor. The allowance may be exceeded by the last key's descriptor and by what goes
-/// together with the last row.
+/// Removes keys and their contents within a deletion budget. A partly removed collection stays consistent with its
+/// descriptor. The last key's descriptor and the rows tied to the last row may exceed the budget.
 /// </summary>
 internal static class Removal
 {
     /// <summary>
-    /// Removes keys in their order, from one on. Returns the key to go on with; null when none is left.
+    /// Removes keys in order, starting at <c>from</c>. Returns the key to resume at, or null when done.
     /// </summary>
     public static ReadOnlyMemory<byte>? Of(KeySpace rows, ReadOnlyMemory<byte> from, Allowance allowance)
     {
@@ -22,7 +21,7 @@ internal static class Removal
         return null;
     }
 
-    /// <summary>Removes one key; false when a part of it is left.</summary>
+    /// <summary>Removes one key. Returns false if part of it remains.</summary>
     public static bool Of(KeySpace rows, ReadOnlySpan<byte> key, ReadOnlyMemory<byte> descriptor, Allowance allowance)
     {
         var type = (KeyType)descriptor.Span[0];
@@ -50,12 +49,12 @@ internal static class Removal
                 : rows.Clear(Keys.Fields(key), allowance);
         if (!allowance.IsSpent || gone >= head.Size)
             return true;
-        var first = head.Type == KeyType.Deque ? head.First + gone : head.First; // they went from the front
+        var first = head.Type == KeyType.Deque ? head.First + gone : head.First; // Deques shrink from the front.
         rows.Put(Keys.Descriptor(key), (head with { Size = head.Size - gone, First = first }).ToBytes());
         return false;
     }
 
-    /// <summary>A field has two rows, and each knows the other.</summary>
+    /// <summary>Deletes the fields of a locality hash, each with its hint row.</summary>
     private static ulong Localities(KeySpace rows, byte[] key, Allowance allowance) =>
         rows.Clear(Keys.Localities(key), allowance, row =>
         {

@@ -22,10 +22,10 @@ public abstract record Reply
 
     private Reply() { }
 
-    /// <summary>What it takes in memory, about.</summary>
+    /// <summary>The approximate size in memory, in bytes.</summary>
     public virtual long Size => 32;
 
-    /// <summary>A short text without line ends.</summary>
+    /// <summary>A short string without line breaks.</summary>
     public sealed record SimpleString(string Value) : Reply
     {
         public override long Size => 48 + (2L * Value.Length);
@@ -33,7 +33,7 @@ public abstract record Reply
         public override string ToString() => "+" + Value;
     }
 
-    /// <summary>A refusal; the first word says which kind.</summary>
+    /// <summary>An error. The first word of the message is its code.</summary>
     public sealed record ErrorReply(string Message) : Reply
     {
         public override long Size => 48 + (2L * Message.Length);
@@ -85,10 +85,10 @@ public abstract record Reply
 
     public static Reply Simple(string value) => new SimpleString(value);
 
-    /// <summary>An error of the general kind: `ERR`, then the message.</summary>
+    /// <summary>Creates a generic error with the prefix <c>ERR</c>.</summary>
     public static Reply Err(string message) => new ErrorReply("ERR " + message);
 
-    /// <summary>An error in the words that QuarkDB puts before what its storage refuses.</summary>
+    /// <summary>Creates an error with the prefix that QuarkDB uses for storage errors.</summary>
     public static Reply Invalid(string message) => Err("Invalid argument: " + message);
 
     public static Reply Integer(long value) =>
@@ -108,7 +108,7 @@ public abstract record Reply
 
     public static Reply Array(IEnumerable<Reply> items) => new ArrayValue([.. items]);
 
-    /// <summary>The reply in the second version of the protocol.</summary>
+    /// <summary>Encodes the reply in RESP2.</summary>
     public byte[] ToBytes()
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -116,7 +116,7 @@ public abstract record Reply
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Writes the reply in the second version of the protocol.</summary>
+    /// <summary>Writes the reply in RESP2.</summary>
     public void WriteTo(IBufferWriter<byte> output)
     {
         switch (this)
@@ -146,7 +146,7 @@ public abstract record Reply
         }
     }
 
-    /// <summary>Reads what <see cref="ToBytes"/> wrote; anything else is a fault.</summary>
+    /// <summary>Decodes the output of <see cref="ToBytes"/>. Other input is not supported.</summary>
     public static Reply FromBytes(ReadOnlyMemory<byte> bytes)
     {
         var at = 0;

@@ -19,7 +19,7 @@ public readonly record struct Request(ImmutableArray<ReadOnlyMemory<byte>> Words
 
     public string Text(int word) => Encoding.UTF8.GetString(this[word]);
 
-    /// <summary>Whether a word is a whole decimal number of 64 bits.</summary>
+    /// <summary>Parses an argument as a 64-bit decimal integer.</summary>
     public bool TryInteger(int word, out long value) => TryInteger(this[word], out value);
 
     public static bool TryInteger(ReadOnlySpan<byte> bytes, out long value) =>
@@ -28,7 +28,7 @@ public readonly record struct Request(ImmutableArray<ReadOnlyMemory<byte>> Words
     public static bool TryReal(ReadOnlySpan<byte> bytes, out double value) =>
         double.TryParse(bytes, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
 
-    /// <summary>Whether a word is this option, in any case.</summary>
+    /// <summary>Checks whether an argument equals the option, ignoring case.</summary>
     public bool Is(int word, string option) => Ascii.EqualsIgnoreCase(this[word], option);
 
     public static byte[] Decimal(long value) => Encoding.ASCII.GetBytes(value.ToString(CultureInfo.InvariantCulture));

@@ -3,32 +3,32 @@ using System.Globalization;
 namespace Eos.Kv;
 
 /// <summary>
-/// Cursors as numbers, which is what clients take them for. The number is a hash of the key that the next page begins
-/// with. A member that gave it remembers the key; any other member finds the key by reading the rows again. So a scan
-/// goes on after a change of leader, and nothing is stored for it.
+/// Maps scan positions to the numeric cursors that clients expect. A cursor is a hash of the next page's first key. The
+/// member that issued it caches the key; any other member finds the key by rescanning. So a scan survives a change of
+/// leader without stored state.
 /// </summary>
 /// <remarks>
-/// Each element that is there during the whole scan is returned at least once. If the key is gone and this member did
-/// not give the cursor, the scan begins again and returns elements twice, which Redis allows.
+/// Each element that exists throughout the scan is returned at least once. If the key was deleted and is not cached,
+/// the scan restarts and returns duplicates, which Redis allows.
 /// </remarks>
 internal sealed class ScanCursors
 {
     private const int MaxKept = 10_000;
     private const long MaxKeptBytes = 4 << 20;
 
-    /// <summary>Rows that one request reads to find a key; the next reads on. So others need not wait.</summary>
+    /// <summary>The max rows that one request searches for a key, so that other requests need not wait.</summary>
     public const int MaxSearched = 100_000;
 
     private readonly Dictionary<ulong, Place> _places = [];
     private readonly Queue<ulong> _oldest = [];
     private long _bytes;
 
-    /// <param name="Key">Of the next page; or, while it is looked for, where the search goes on.</param>
+    /// <param name="Key">The next page's first key or, until it is found, where the search resumes.</param>
     private readonly record struct Place(ReadOnlyMemory<byte> Key, bool IsFound);
 
     public static Reply Text(ulong number) => Reply.Bulk(number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The cursor for a page that begins with that key.</summary>
+    /// <summary>Issues the cursor for the page that starts at <c>key</c>.</summary>
     public ulong Give(ReadOnlyMemory<byte> key)
     {
         var number = NumberOf(key.Span);
@@ -36,8 +36,8 @@ internal sealed class ScanCursors
         return number;
     }
 
-    /// <summary>The key that a page begins with, empty for the first one. Null: not found yet, ask again.</summary>
-    /// <param name="rows">The rows that are scanned, from a key on.</param>
+    /// <summary>Returns the page's first key, empty to restart, or null if the search is unfinished.</summary>
+    /// <param name="rows">Enumerates the rows from a given key.</param>
     public ReadOnlyMemory<byte>? Find(ulong number, Func<ReadOnlyMemory<byte>, IEnumerable<KvRow>> rows)
     {
         var place = _places.GetValueOrDefault(number);
@@ -58,14 +58,14 @@ internal sealed class ScanCursors
         return ReadOnlyMemory<byte>.Empty;
     }
 
-    /// <summary>53 bits, never 0: clients in JavaScript keep the number in a double.</summary>
+    /// <summary>Hashes a key to a nonzero 53-bit number, because JavaScript clients store it in a double.</summary>
     private static ulong NumberOf(ReadOnlySpan<byte> key)
     {
         var hash = default(KvDigest).With(key, default).Low;
         return Math.Max(1, hash >> 11);
     }
 
-    /// <summary>Abandoned cursors are never given back: the oldest are forgotten.</summary>
+    /// <summary>Caches a cursor and evicts the oldest, since clients never release cursors.</summary>
     private void Keep(ulong number, Place place)
     {
         if (_places.TryGetValue(number, out var before))

@@ -1,6 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>Keys that hold members: fields without values.</summary>
+/// <summary>The set commands. Members are stored as hash fields without values.</summary>
 internal static class Sets
 {
     public static readonly Command[] Commands =

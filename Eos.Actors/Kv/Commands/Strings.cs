@@ -1,6 +1,6 @@
 namespace Eos.Kv;
 
-/// <summary>Keys that hold one value.</summary>
+/// <summary>The string commands.</summary>
 internal static class Strings
 {
     public static readonly Command[] Commands =
@@ -30,7 +30,7 @@ internal static class Strings
         return true;
     }
 
-    /// <summary>Nil for a key that holds something else, as Redis has it.</summary>
+    /// <summary>Returns nil for a key of another type, as Redis does.</summary>
     private static Reply MultiGet(UserSpace space, Request r) =>
         space.Array(
             Enumerable
@@ -38,7 +38,7 @@ internal static class Strings
                 .Select(i => space.TypeOf(r[i]) == KeyType.String ? Reply.BulkOrNil(space.Whole(r[i])) : Reply.Nil)
         );
 
-    /// <summary>All or nothing: one key of another type refuses them all.</summary>
+    /// <summary>Sets all keys, or none if any of them has another type.</summary>
     private static Reply MultiSet(UserSpace space, Request r)
     {
         for (var i = 1; i < r.Count; i += 2)

@@ -3,8 +3,8 @@ using System.Text;
 namespace Eos.Kv;
 
 /// <summary>
-/// Leases of the Redis protocol: a holder until a deadline in log time. The row of the key is the deadline (8 bytes)
-/// and the holder.
+/// The lease commands of the Redis protocol. A lease's row holds its deadline in log time (8 bytes), followed by its
+/// holder.
 /// </summary>
 internal static class UserLeases
 {
@@ -27,7 +27,7 @@ internal static class UserLeases
         if (!r.TryInteger(3, out var duration) || duration < 1)
             return Reply.Err("value is not an integer or out of range");
         if (!space.Is(r[1], KeyType.Lease))
-            // its own spelling, as QuarkDB has it
+            // The capital A in "Argument" matches QuarkDB.
             return Reply.Err("Invalid Argument: WRONGTYPE Operation against a key holding the wrong kind of value");
         var held = space.Whole(r[1]);
         if (held is { } lease)

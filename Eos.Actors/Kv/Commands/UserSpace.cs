@@ -4,17 +4,17 @@ using System.Text;
 
 namespace Eos.Kv;
 
-/// <summary>Said on a channel because of a write: versioned hashes tell their changes.</summary>
+/// <summary>A message that a write publishes on a channel, such as a change to a versioned hash.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Publication(string Channel, Reply Payload);
 
 /// <summary>
-/// What data commands see: the user's key space, the clock of the machine, and what the running transaction has done to
-/// versioned hashes.
+/// The context of data commands: the user key space, the state machine's clock, and the current transaction's changes
+/// to versioned hashes.
 /// </summary>
 internal sealed class UserSpace(KeySpace rows)
 {
-    /// <summary>Stands for a reply that would take more than <see cref="Room"/>.</summary>
+    /// <summary>The error that replaces a reply larger than <see cref="Room"/>.</summary>
     public static readonly Reply TooLarge = Reply.Err(
         $"reply too large: the replies to what happens together take at most {KvLimits.MaxReplies} bytes"
     );
@@ -26,16 +26,16 @@ internal sealed class UserSpace(KeySpace rows)
 
     public ScanCursors Cursors { get; } = new();
 
-    /// <summary>What the reply to the command that runs may take in memory.</summary>
+    /// <summary>The max memory for the current command's reply, in bytes.</summary>
     public long Room { get; set; } = long.MaxValue;
 
-    /// <summary>Milliseconds of log time: moved by entries only.</summary>
+    /// <summary>The log time in milliseconds. Only log entries advance it.</summary>
     public ulong Clock { get; private set; }
 
-    /// <summary>Milliseconds of log time as the reader reckons them now; never less than <see cref="Clock"/>.</summary>
+    /// <summary>The reader's estimate of the current log time, in milliseconds; at least <see cref="Clock"/>.</summary>
     public ulong DynamicClock { get; private set; }
 
-    /// <summary>Opens a transaction at this log time; leases that are over by then end first.</summary>
+    /// <summary>Begins a transaction at the given log time, after removing expired leases.</summary>
     public void Begin(ulong now)
     {
         Clock = now;
@@ -52,16 +52,14 @@ internal sealed class UserSpace(KeySpace rows)
         _soonest = rows.Under(Keys.Expirations).Select(row => (ulong?)Keys.Number(row.Key.Span)).FirstOrDefault();
     }
 
-    /// <summary>Looks only: no lease ends by reading.</summary>
+    /// <summary>Begins a read. Reads never remove expired leases.</summary>
     public void BeginRead(ulong applied, ulong now)
     {
         Clock = applied;
         DynamicClock = Math.Max(applied, now);
     }
 
-    /// <summary>
-    /// An array of all items; as soon as it takes more than <see cref="Room"/>, <see cref="TooLarge"/>.
-    /// </summary>
+    /// <summary>Builds an array reply, or returns <see cref="TooLarge"/> once it exceeds <see cref="Room"/>.</summary>
     public Reply Array(IEnumerable<Reply> items)
     {
         var all = new List<Reply>();
@@ -76,15 +74,13 @@ internal sealed class UserSpace(KeySpace rows)
         return Reply.Array(all);
     }
 
-    /// <summary>A lease will end at that time.</summary>
+    /// <summary>Registers the expiry time of a lease.</summary>
     public void Expect(ulong deadline) => _soonest = Math.Min(_soonest ?? deadline, deadline);
 
     public KeyType TypeOf(ReadOnlySpan<byte> key) =>
         rows.Get(Keys.Descriptor(key)) is { } head ? (KeyType)head.Span[0] : KeyType.None;
 
-    /// <summary>
-    /// The descriptor of the key, an empty one when it does not exist; false when it holds something else.
-    /// </summary>
+    /// <summary>Reads a key's descriptor, which is empty for a missing key. Returns false for another type.</summary>
     public bool Open(ReadOnlySpan<byte> key, KeyType type, out KeyHead head)
     {
         head = new KeyHead(type, 0, 0);
@@ -97,8 +93,7 @@ internal sealed class UserSpace(KeySpace rows)
     }
 
     /// <summary>
-    /// Stores the descriptor. A key that holds nothing any more is gone, but for a versioned hash, which keeps its
-    /// version.
+    /// Stores the descriptor. An empty key is deleted, except a versioned hash, which keeps its version.
     /// </summary>
     public void Save(ReadOnlySpan<byte> key, KeyHead head)
     {
@@ -109,8 +104,7 @@ internal sealed class UserSpace(KeySpace rows)
     }
 
     /// <summary>
-    /// The value of a string or the body of a lease, without the type; null when there is no such key. The type must be
-    /// right.
+    /// Returns the value of a string or lease, or null if the key is missing. The caller checks the type.
     /// </summary>
     public ReadOnlyMemory<byte>? Whole(ReadOnlySpan<byte> key) =>
         rows.Get(Keys.Descriptor(key)) is { } row ? row[1..] : default(ReadOnlyMemory<byte>?);
@@ -121,7 +115,7 @@ internal sealed class UserSpace(KeySpace rows)
     public bool Is(ReadOnlySpan<byte> key, KeyType type) =>
         TypeOf(key) is var found && (found == KeyType.None || found == type);
 
-    /// <summary>Removes a key of any type with all that it holds; whether there was one.</summary>
+    /// <summary>Removes a key of any type and its contents. Returns whether it existed.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
         if (rows.Get(Keys.Descriptor(key)) is not { } descriptor)
@@ -131,7 +125,7 @@ internal sealed class UserSpace(KeySpace rows)
     }
 
     /// <summary>
-    /// Notes changes of a versioned hash; true at the first of this transaction, when its version moves.
+    /// Records a change to a versioned hash. Returns true for the transaction's first, which raises the version.
     /// </summary>
     public bool Changed(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
@@ -144,8 +138,8 @@ internal sealed class UserSpace(KeySpace rows)
     }
 
     /// <summary>
-    /// What this transaction says to those who watch versioned hashes: the new version and the fields it set; an empty
-    /// value is a field gone.
+    /// Returns this transaction's notifications for subscribers of versioned hashes: the new version and the changed
+    /// fields. An empty value means a deleted field.
     /// </summary>
     public ImmutableArray<Publication> Publications() =>
         _changes.Count == 0

@@ -1,7 +1,9 @@
 namespace Eos.Kv;
 
-/// <summary>Hashes with a version: each transaction that changes one moves its version by one, however many commands it
-/// has. The descriptor's First is the version; it stays when the hash is empty.</summary>
+/// <summary>
+/// The versioned hash commands. Each transaction that changes a hash increments its version once. The version is the
+/// descriptor's <c>First</c>, and is kept when the hash is empty.
+/// </summary>
 internal static class VersionedHashes
 {
     public static readonly Command[] Commands =

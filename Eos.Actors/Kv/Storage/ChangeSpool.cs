@@ -1,7 +1,7 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// A queue of changed rows in a temporary file, because a long compaction sees more changes than fit into memory. One
+/// A queue of changed rows in a temporary file, because the changes during a long compaction may not fit in memory. One
 /// thread appends and another reads.
 /// </summary>
 internal sealed class ChangeSpool(string path) : IDisposable
@@ -17,7 +17,7 @@ internal sealed class ChangeSpool(string path) : IDisposable
 
     public long UnreadBytes => Volatile.Read(ref _written) - _read;
 
-    /// <summary>A disk error is thrown to the reader, so that it does not stop the writer of the state.</summary>
+    /// <summary>Appends rows. Disk errors are thrown to the reader, so they do not stop the state writer.</summary>
     public void Append(List<ChangedRow> rows)
     {
         lock (_gate)
@@ -42,7 +42,7 @@ internal sealed class ChangeSpool(string path) : IDisposable
         }
     }
 
-    /// <summary>The rows that were appended since the last call, in order.</summary>
+    /// <summary>Returns the rows appended since the last call, in order.</summary>
     public IEnumerable<ChangedRow> Read()
     {
         if (_error is { } error)

@@ -4,8 +4,8 @@ using Eos.Raft;
 namespace Eos.Kv;
 
 /// <summary>
-/// The digests after the last few entries whose index is a multiple of the interval. Written by one thread, read by
-/// any.
+/// The most recent state digests at log indexes that are multiples of the interval. One thread writes; any thread may
+/// read.
 /// </summary>
 internal sealed class DigestRing(ulong interval)
 {
@@ -27,7 +27,7 @@ internal sealed class DigestRing(ulong interval)
         Volatile.Write(ref _known, next);
     }
 
-    /// <summary>Another state has taken the place of the one that these are of.</summary>
+    /// <summary>Discards the digests after the state has been replaced.</summary>
     public void Clear()
     {
         _count = 0;

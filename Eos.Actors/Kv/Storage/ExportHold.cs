@@ -1,13 +1,15 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// Whether a member still fetches a snapshot, so that the log after it must stay: for as long as it gets further,
-/// whatever the size. One that only asks again and again must not make the log grow for ever. Any thread may ask.
+/// Tracks whether a member is still fetching a snapshot, so that the log after it is retained. The hold lasts while the
+/// transfer makes progress; retries alone cannot extend it forever. Any thread may query it.
 /// </summary>
-/// <param name="hold">How long nobody may read.</param>
+/// <param name="hold">The max time between reads.</param>
 internal sealed class ExportHold(TimeSpan hold, Func<TimeSpan> clock)
 {
-    /// <summary>So many holds without a further byte are allowed: the member builds its state after the last.</summary>
+    /// <summary>
+    /// The max number of hold periods without progress. After the last byte, the member still has to build its state.
+    /// </summary>
     private const int HoldsInPlace = 60;
 
     private volatile Reading? _last;
@@ -16,7 +18,7 @@ internal sealed class ExportHold(TimeSpan hold, Func<TimeSpan> clock)
 
     public bool IsHeld => _last is { } last && clock() - last.At < hold && clock() - last.Moved < hold * HoldsInPlace;
 
-    /// <summary>There is another snapshot.</summary>
+    /// <summary>Starts the hold for a new snapshot.</summary>
     public void Begin() => _last = new Reading(clock(), 0, clock());
 
     public void Read(ulong offset) =>

@@ -1,7 +1,7 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// Keys that were put and may not be in the file yet, in order. Ordering is done only when somebody asks for a range.
+/// The set of keys that were written but may not be in the file yet. It is sorted only for range queries.
 /// </summary>
 internal sealed class FreshKeys
 {
@@ -12,7 +12,7 @@ internal sealed class FreshKeys
 
     public void Add(byte[] key) => _pending.Add(key);
 
-    /// <summary>Those with from &lt;= key &lt; until, ascending.</summary>
+    /// <summary>Returns the keys with <c>from &lt;= key &lt; until</c>, in ascending order.</summary>
     public IEnumerable<byte[]> Range(byte[] from, byte[] until)
     {
         foreach (var key in _pending)

@@ -4,14 +4,14 @@ using Microsoft.Win32.SafeHandles;
 namespace Eos.Kv;
 
 /// <summary>
-/// Keeps the blocks of a file that is about to be deleted or replaced, to free them in steps afterward. A file system
-/// that frees gigabytes at once stalls every sync on it for seconds, including those of the log.
+/// Holds open a file that is about to be deleted or replaced, and then frees its blocks in steps. Freeing gigabytes at
+/// once stalls every sync on the file system for seconds, including the log's.
 /// </summary>
 internal sealed class GradualDeletion(string path) : IDisposable
 {
     private const long StepBytes = 32 << 20;
 
-    /// <summary>Null: the file is small, or the system can't replace an open file.</summary>
+    /// <summary>The open file, or null if it is small or the system can't replace an open file.</summary>
     private readonly SafeFileHandle? _file =
         !OperatingSystem.IsWindows() && new FileInfo(path) is { Exists: true, Length: > StepBytes }
             ? File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite)
@@ -24,7 +24,7 @@ internal sealed class GradualDeletion(string path) : IDisposable
         deletion.Free();
     }
 
-    /// <summary>Destroys the contents, so call it only when the file has lost its name.</summary>
+    /// <summary>Truncates the file in steps. Call it only after the file has been unlinked.</summary>
     public void Free()
     {
         if (_file is null)

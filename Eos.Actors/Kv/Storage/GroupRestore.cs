@@ -6,16 +6,16 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Founds a group of one member whose state is a checkpoint's, or that of a member of a group that has lost its
-/// majority for good. Works on copies and puts the member's folder in place when it is whole. The new group has another
-/// id, so no member of the old one can join it or vote in it.
+/// Creates a single-member Raft group from a checkpoint, or from a member of a group that has permanently lost its
+/// quorum. It works on copies and moves the folder into place when complete. The new group has another id, so no old
+/// member can join it or vote in it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GroupRestore
 {
     /// <summary>
-    /// The new group's log goes on so far after the copy: the old group can't have come there, so tokens that it gave
-    /// out later are older than all new ones.
+    /// The jump in log index after the restored state. The old group cannot have reached it, so all new fencing tokens
+    /// are greater than any it issued.
     /// </summary>
     public const ulong Gap = 1_000_000_000_000;
 
@@ -23,19 +23,18 @@ public static class GroupRestore
         Log = "log.db";
     private static readonly string[] Files = [State, State + "-wal", Log, Log + "-wal"];
 
-    /// <param name="From">Holds the copy of a state, or state and log of a member that does not run.</param>
-    /// <param name="Folder">The new member's; not there, or empty.</param>
-    /// <param name="Cluster">Id of the new group.</param>
+    /// <param name="From">The folder with a checkpoint, or with the state and log of a stopped member.</param>
+    /// <param name="Folder">The new member's folder, which must be missing or empty.</param>
+    /// <param name="Cluster">The new group's id.</param>
     public sealed record Order(string From, string Folder, string Cluster, MemberId Member);
 
-    /// <param name="Cluster">Id of the group that the copy is of.</param>
-    /// <param name="Members">Who belonged to it then.</param>
-    /// <param name="At">Its last entry that the copy has.</param>
-    /// <param name="Digest">Of the state.</param>
+    /// <param name="Cluster">The id of the source group.</param>
+    /// <param name="Members">The source group's members.</param>
+    /// <param name="At">The last log entry included.</param>
+    /// <param name="Digest">The digest of the state.</param>
     public sealed record Restored(string Cluster, Membership Members, LogPosition At, string Digest, long Rows);
 
-    /// <exception cref="EosException">It can't be done; nothing is left behind, and what the new group was to be
-    ///     made from is as it was.</exception>
+    /// <exception cref="EosException">The restore failed, leaving no files and the source unchanged.</exception>
     public static async Task<Restored> RunAsync(Order order, StateSettings state, RaftLogSettings log)
     {
         if (!File.Exists(Path.Combine(order.From, State)))
@@ -88,7 +87,7 @@ public static class GroupRestore
         string What(string ofTheCopy) => ofTheCopy.Replace(copy, order.From, StringComparison.Ordinal);
     }
 
-    /// <summary>In its place for good, or not at all.</summary>
+    /// <summary>Moves the folder into place durably, or moves it back on error.</summary>
     private static void Put(string copy, string folder)
     {
         Directory.Move(copy, folder);
@@ -111,7 +110,7 @@ public static class GroupRestore
     private static void Copy(string from, string to)
     {
         if (Directory.Exists(to))
-            Directory.Delete(to, recursive: true); // a restore that was interrupted
+            Directory.Delete(to, recursive: true); // Left by an interrupted restore.
         StableStorage.CreateFolder(to);
         foreach (var file in Files.Where(f => File.Exists(Path.Combine(from, f))))
             File.Copy(Path.Combine(from, file), Path.Combine(to, file));
@@ -151,7 +150,7 @@ public static class GroupRestore
         StateDatabase.HandOver(state, order.Cluster, founded, settings);
         await BeginLogAsync(log, new RaftLogIdentity(order.Cluster, order.Member), founded, logSettings)
             .ConfigureAwait(false);
-        // copying and closing files tells of no error of the disk: so what it has is read and compared
+        // Copying and closing files does not report disk errors, so read the state back from disk and verify it.
         StableStorage.Forget(state);
         Whole(state, settings);
         StableStorage.FlushFolder(folder);
@@ -164,7 +163,7 @@ public static class GroupRestore
         );
     }
 
-    /// <summary>The mark of a state whose rows are all there.</summary>
+    /// <summary>Verifies all rows of a state file and returns its log position and digest.</summary>
     private static StateMark Whole(string file, StateSettings settings)
     {
         using var db = StateDatabase.OpenAlone(file, settings, settings.PageCacheBytes);

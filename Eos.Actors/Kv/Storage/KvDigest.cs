@@ -5,8 +5,8 @@ using System.Globalization;
 namespace Eos.Kv;
 
 /// <summary>
-/// The sum of a 128-bit hash of every row, and how many there are: the same on every member and in any order of rows,
-/// kept up to date in constant time. It finds members that differ by mistake; it is no defence against malice.
+/// The sum of the 128-bit hashes of all rows, and the row count. It is independent of row order and is updated in
+/// constant time. It detects accidental divergence of members, but not tampering.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KvDigest(ulong High, ulong Low, long Rows)
@@ -51,7 +51,7 @@ public readonly record struct KvDigest(ulong High, ulong Low, long Rows)
         low = unchecked(ulong.RotateLeft(low, 29) * 0xd6e8feb86659fd93UL + high);
     }
 
-    /// <summary>The finalizer of splitmix64: a bijection in which every bit reaches every bit.</summary>
+    /// <summary>The splitmix64 finalizer: a bijection in which every input bit affects every output bit.</summary>
     private static ulong Mix(ulong x)
     {
         unchecked

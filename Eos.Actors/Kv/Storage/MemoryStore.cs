@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Rows in memory: a table for single keys and a tree for their order. Overwriting a row costs no search of the tree.
+/// An in-memory store, with a hash table for lookups and a tree for ordering. Overwrites skip the tree.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemoryStore : IKvStore

@@ -4,8 +4,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Applies to a state whatever its member's log has beyond it, committed or not: no member is left that could say, and
-/// what was acknowledged is among it. For a member that does not run.
+/// Applies the rest of a stopped member's log to its state. Uncommitted entries are applied too, because no other
+/// member is left to confirm commits, and acknowledged writes may be among them.
 /// </summary>
 internal sealed class OfflineReplay : IStateMachineOwner
 {
@@ -17,8 +17,10 @@ internal sealed class OfflineReplay : IStateMachineOwner
 
     private OfflineReplay() { }
 
-    /// <exception cref="StateRefused"/>
-    /// <exception cref="RaftLogRefused">Torn, corrupt, or not of the same member as the state.</exception>
+    /// <exception cref="StateRefused">The state file is unusable.</exception>
+    /// <exception cref="RaftLogRefused">
+    /// The log is truncated, corrupt, or from another cluster than the state.
+    /// </exception>
     public static async Task RunAsync(
         string state,
         string log,
@@ -64,7 +66,7 @@ internal sealed class OfflineReplay : IStateMachineOwner
 
     public void Kept(SnapshotInfo snapshot) { }
 
-    /// <summary>The disk has failed, which has ended the replay.</summary>
+    /// <summary>Does nothing. It is called only after a disk error, which ends the replay.</summary>
     public void ReadAgain(LogIndex from, Action<IReadOnlyList<LogBatch>> found) { }
 
     public void Disk(Exception? trouble)
@@ -85,7 +87,7 @@ internal sealed class OfflineReplay : IStateMachineOwner
         return await found.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Returns what comes next once these are applied.</summary>
+    /// <summary>Applies the batches and returns the next log index.</summary>
     private async Task<LogIndex> ApplyAsync(KvEngine engine, RaftLogSlice slice)
     {
         foreach (var batch in slice.Batches)

@@ -4,13 +4,13 @@ using Eos.Raft;
 
 namespace Eos.Kv;
 
-/// <summary>Tells a member when its disk starts or stops refusing snapshots. Used on the thread of errands.</summary>
-/// <param name="lifetime">An error is withdrawn if no member has retried for this long.</param>
+/// <summary>Notifies a member when snapshot disk errors start or stop. Runs on the background thread.</summary>
+/// <param name="lifetime">How long an error lasts if no member retries.</param>
 internal sealed class SnapshotErrors(string file, IStateMachineOwner owner, TimeSpan lifetime)
 {
     private long? _failedAt;
 
-    /// <summary>A disk error is only reported, because the chunk is requested or sent again.</summary>
+    /// <summary>Runs a task and only reports a disk error, because the chunk is requested or sent again.</summary>
     public void Guard(Action errand)
     {
         try

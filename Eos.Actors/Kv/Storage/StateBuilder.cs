@@ -3,8 +3,8 @@ using Eos.Raft;
 
 namespace Eos.Kv;
 
-/// <summary>Builds a state's file from a snapshot whose own file still grows.</summary>
-/// <remarks>Its methods throw <see cref="InvalidDataException"/> if the snapshot is broken.</remarks>
+/// <summary>Builds a state file from a snapshot that is still being received.</summary>
+/// <remarks>The methods throw <see cref="InvalidDataException"/> if the snapshot is corrupt.</remarks>
 internal sealed class StateBuilder : IDisposable
 {
     private const int Buffer = 1 << 20;
@@ -37,17 +37,17 @@ internal sealed class StateBuilder : IDisposable
 
     public string Source { get; }
 
-    /// <summary>The bytes that are read, with those of the next step.</summary>
+    /// <summary>The snapshot length, in bytes, that the next step needs.</summary>
     public long Position => _needed;
 
-    /// <summary>Takes the rows that end before that offset.</summary>
+    /// <summary>Loads the rows that end before the offset.</summary>
     public void ReadUpTo(long offset)
     {
         while (_needed <= offset && _steps.MoveNext())
             _needed = _steps.Current;
     }
 
-    /// <summary>The snapshot is whole: takes the rest, and puts the state on stable storage.</summary>
+    /// <summary>Loads the rest of the complete snapshot, and syncs the state file.</summary>
     public void Finish()
     {
         ReadUpTo(long.MaxValue);

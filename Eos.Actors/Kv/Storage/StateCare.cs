@@ -4,17 +4,17 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>What checking all rows found.</summary>
-/// <param name="At">The state that was checked.</param>
-/// <param name="Trouble">Null: the rows are those that the digest tells of.</param>
+/// <summary>The result of verifying all rows.</summary>
+/// <param name="At">The log position that was verified.</param>
+/// <param name="Trouble">The error, or null if the rows match the digest.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateVerdict(SnapshotInfo At, string Digest, long Rows, string? Trouble);
 
-/// <summary>Sizes of a state. Bytes.</summary>
-/// <param name="At">Up to where it is applied.</param>
-/// <param name="Kept">Up to where it is on stable storage.</param>
-/// <param name="Cached">Rows in memory, with those that wait to be written.</param>
-/// <param name="Waiting">Rows that wait to be written.</param>
+/// <summary>The statistics of a state. Sizes are in bytes.</summary>
+/// <param name="At">The last applied position.</param>
+/// <param name="Kept">The last durable position.</param>
+/// <param name="Cached">The size of the rows in memory, including unwritten ones.</param>
+/// <param name="Waiting">The size of the unwritten rows.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateFigures(
     SnapshotInfo At,
@@ -28,12 +28,12 @@ public sealed record StateFigures(
     long SnapshotSize
 );
 
-/// <summary>Work on all rows of a state's file, on connections of its own beside the one that writes.</summary>
+/// <summary>Scans, verifies and copies a state file, on connections separate from the writer's.</summary>
 internal static class StateCare
 {
     private const int LookEvery = 4096;
 
-    /// <summary>All rows in order; ends in an exception when the state is being closed.</summary>
+    /// <summary>Enumerates all rows in order. Throws if the state is being closed.</summary>
     public static IEnumerable<KvRow> All(SqliteFile db, Func<bool> isClosing)
     {
         var count = 0;
@@ -46,8 +46,8 @@ internal static class StateCare
         }
     }
 
-    /// <summary>All rows in order. After the last one it throws if they do not have the digest of the mark.</summary>
-    /// <exception cref="StateRefused"/>
+    /// <summary>Enumerates all rows in order.</summary>
+    /// <exception cref="StateRefused">The rows do not match the mark's digest; thrown after the last row.</exception>
     public static IEnumerable<KvRow> Verified(SqliteFile db, StateMark mark, Func<bool> isClosing)
     {
         var digest = default(KvDigest);
@@ -60,7 +60,7 @@ internal static class StateCare
             throw StateRefused.Damaged(db.Path, mismatch);
     }
 
-    /// <summary>Computes the digest from all rows and compares it with the one that was kept up to date.</summary>
+    /// <summary>Recomputes the digest from all rows and compares it with the stored one.</summary>
     public static StateVerdict Verify(string file, StateSettings settings, Func<bool> isClosing)
     {
         using var db = StateDatabase.OpenReader(file, settings, settings.PageCacheBytes);
@@ -74,7 +74,7 @@ internal static class StateCare
         );
     }
 
-    /// <summary>The same of a copy that nobody else has open.</summary>
+    /// <summary>Verifies a copy that no other connection has open.</summary>
     public static StateVerdict VerifyCopy(string file, StateSettings settings)
     {
         using var db = StateDatabase.OpenAlone(file, settings, settings.PageCacheBytes);
@@ -83,7 +83,7 @@ internal static class StateCare
         return new StateVerdict(mark.Info(), digest.ToString(), digest.Rows, Trouble(db, mark, () => false));
     }
 
-    /// <summary>What is wrong with the rows; null: they are those that the mark tells of.</summary>
+    /// <summary>Returns a description of the damage, or null if the rows match the mark's digest.</summary>
     public static string? Trouble(SqliteFile db, StateMark mark, Func<bool> isClosing)
     {
         var digest = default(KvDigest);
@@ -106,10 +106,10 @@ internal static class StateCare
                 + $"{mark.Machine.Digest}";
 
     /// <summary>
-    /// Writes a copy of the state, of one moment, as a file of that name in a new or empty folder. Leaves none behind
-    /// that may not be whole.
+    /// Writes a consistent copy of the state, with the same file name, into a new or empty folder. A partial copy is
+    /// deleted.
     /// </summary>
-    /// <exception cref="IOException">The folder can't be used, or its disk does not store.</exception>
+    /// <exception cref="IOException">The folder can't be used, or the write failed.</exception>
     public static StateMark Copy(string file, string folder, StateSettings settings, Func<bool>? isClosing = null)
     {
         Directory.CreateDirectory(folder);
@@ -135,7 +135,7 @@ internal static class StateCare
         }
     }
 
-    /// <summary>Writes the database without gaps to a new file, which the caller syncs.</summary>
+    /// <summary>Writes a compacted copy of the database to a new file, which the caller syncs.</summary>
     public static void CopyInto(SqliteFile db, string target, Func<bool> isClosing)
     {
         db.InterruptWhen(isClosing);
@@ -145,7 +145,7 @@ internal static class StateCare
         }
         catch (SqliteFailure e) when (!e.IsDamage)
         {
-            throw new IOException($"{target} can't be written: {e.Message}", e); // SQLite names the state
+            throw new IOException($"{target} can't be written: {e.Message}", e); // SQLite's error names the source.
         }
     }
 }

@@ -4,10 +4,10 @@ using SQLitePCL;
 namespace Eos.Kv;
 
 /// <summary>
-/// Looks for damage in a state's file before its member starts, and moves a damaged file aside. The member then starts
-/// with an empty state, and fills it from its log or from the leader's snapshot.
+/// Checks a state file before its member starts, and moves a damaged file aside. The member then starts with an empty
+/// state, and fills it from its log or from the leader's snapshot.
 /// </summary>
-/// <param name="maxVerifiedBytes">A larger file is read whole only if it is suspect.</param>
+/// <param name="maxVerifiedBytes">A larger file is fully read only if it is marked as suspect.</param>
 internal sealed class StateCheck(string file, string cluster, StateSettings settings, long maxVerifiedBytes)
 {
     private const string Diverged = "its digest differs from that of a majority of the members";
@@ -16,14 +16,14 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
 
     private string Checksums => file + PageChecksums.Suffix;
 
-    /// <summary>Has the next start verify all rows.</summary>
+    /// <summary>Makes the next start verify all rows.</summary>
     public void MarkSuspect() => StableStorage.WriteFile(Marker, []);
 
-    /// <summary>Has the next start discard the file, although its rows may match its own digest.</summary>
+    /// <summary>Makes the next start discard the file, even if its rows match its own digest.</summary>
     public void MarkDiverged() => StableStorage.WriteFile(Marker, System.Text.Encoding.UTF8.GetBytes(Diverged));
 
-    /// <summary>Returns what was wrong with the file that it has moved aside, or null if the file stays.</summary>
-    /// <exception cref="StateRefused">It is damaged and can't be rebuilt. It stays where it is.</exception>
+    /// <summary>Returns the damage if the file was moved aside, or else null.</summary>
+    /// <exception cref="StateRefused">The file is damaged and can't be rebuilt. It is left in place.</exception>
     public string? Run(bool canRebuild)
     {
         var damage = File.Exists(file) ? FindDamage() : null;
@@ -47,14 +47,14 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
         if (damage is null || !File.Exists(Checksums))
             return damage;
 
-        // The checksums themselves may be damaged or stale. The digest of the rows decides.
+        // The page checksums may themselves be damaged or stale, so rely on the digest of the rows.
         MarkSuspect();
         File.Delete(Checksums);
         return Inspect(readsAll: true, isStrict: true) is null ? null : damage;
     }
 
-    /// <summary>Errors that are not damage are left to the code that opens the file next.</summary>
-    /// <param name="isStrict">A checksum was wrong, so a header that does not fit is damage too.</param>
+    /// <summary>Returns the damage found, or null. Other errors surface when the file is next opened.</summary>
+    /// <param name="isStrict">Whether a bad header counts as damage too, after a checksum mismatch.</param>
     private string? Inspect(bool readsAll, bool isStrict)
     {
         try
@@ -81,13 +81,13 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
         }
     }
 
-    /// <summary>One bit turns a key's type into text. Its bytes still fit the digest, but no lookup finds it.</summary>
+    /// <summary>Finds a key that a bit flip turned into text. It still fits the digest, but lookups miss it.</summary>
     private static string? FindHiddenRow(SqliteFile db) =>
         StateCare.All(db, () => false).Any(row => StateTables.Get(db, row.Key.Span) is null)
             ? "a row is not found by its key"
             : null;
 
-    /// <summary>The database goes first: SQLite ignores a write-ahead file that has none.</summary>
+    /// <summary>Moves the database first, because SQLite ignores a WAL without a database.</summary>
     private void MoveAside()
     {
         var aside = file + ".damaged";

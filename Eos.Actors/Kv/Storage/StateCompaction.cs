@@ -3,18 +3,18 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Compacts a state while it is being written. The file is copied without gaps, and the changes made meanwhile are
-/// applied to the copy. Only the last of them and the rename need the state to be closed.
+/// Compacts a state file while it is being written. The file is vacuumed into a copy, and concurrent changes are
+/// applied to the copy. Only the final changes and the rename need the state to be closed.
 /// </summary>
 internal sealed class StateCompaction : IDisposable
 {
     private const string CopySuffix = "-compact";
     private const string SpoolSuffix = "-changes";
 
-    /// <summary>So many bytes of changes may be left for the time in which the state is closed.</summary>
+    /// <summary>The max bytes of changes left to apply while the state is closed.</summary>
     private const long MaxFinalBytes = 256 << 10;
 
-    /// <summary>Ends the catch-up with a writer that is as fast as the compaction.</summary>
+    /// <summary>The max number of catch-up rounds, in case the writer is as fast as the compaction.</summary>
     private const int MaxRounds = 16;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -45,7 +45,7 @@ internal sealed class StateCompaction : IDisposable
     public static string Describe(string file, Exception error) =>
         $"{file} could not be compacted, it is as it was: {error.Message}";
 
-    /// <summary>Makes a copy that lacks only the latest changes. Reads the whole file.</summary>
+    /// <summary>Makes a copy that lacks only the latest changes. This reads the whole file.</summary>
     public static StateCompaction Prepare(string file, StateSettings settings, StateWriter writer, Func<bool> isClosing)
     {
         Clean(file);
@@ -63,7 +63,7 @@ internal sealed class StateCompaction : IDisposable
         }
     }
 
-    /// <summary>Replaces the state, which must be closed. Returns null, or why it stays as it was.</summary>
+    /// <summary>Replaces the closed state file. Returns null, or an error if the file is left unchanged.</summary>
     /// <exception cref="IOException">It is unknown which of the two files a crash would leave.</exception>
     public string? Install()
     {
@@ -101,7 +101,7 @@ internal sealed class StateCompaction : IDisposable
         if (PageChecksums.Of(db).IsEnabled)
             File.WriteAllBytes(_copy + PageChecksums.Suffix, []);
 
-        // A flush that is both in the copy and in the spool does no harm.
+        // A flush may end up in both the copy and the spool, which is harmless.
         _writer.SpoolTo(_changes);
         _writer.LongReading(begins: true);
         try
@@ -114,7 +114,7 @@ internal sealed class StateCompaction : IDisposable
         }
     }
 
-    /// <summary>Half the size of the copy is allowed for the changes that arrive meanwhile.</summary>
+    /// <summary>Requires space for the copy, plus half its size for concurrent changes.</summary>
     private void CheckFreeSpace(SqliteFile db)
     {
         var pages = db.Number("PRAGMA page_count") - db.Number("PRAGMA freelist_count");
@@ -126,7 +126,7 @@ internal sealed class StateCompaction : IDisposable
 
     private void CatchUp(Func<bool> isClosing)
     {
-        // The write-ahead file has grown during the copy, and closing the state would have to wait for its checkpoint.
+        // The WAL has grown during the copy. Checkpoint it now, so that closing the state is quick.
         var checkpoint = new ManualResetEventSlim();
         _writer.Checkpoint(checkpoint.Set);
         while (!checkpoint.Wait(PollInterval))
@@ -138,7 +138,7 @@ internal sealed class StateCompaction : IDisposable
         while (_changes.UnreadBytes > MaxFinalBytes && ++rounds < MaxRounds && !isClosing());
     }
 
-    /// <param name="final">The mark that the copy must reach; null: more changes may follow.</param>
+    /// <param name="final">The mark that the copy must reach, or null if more changes may follow.</param>
     private void ApplyChanges(StateMark? final)
     {
         using (var db = StateDatabase.OpenAlone(_copy, _settings, _settings.PageCacheBytes))

@@ -3,16 +3,16 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Converts files of format 1. There all records are in `rows`, which only makes them slow to find. So the file has
-/// today's format as soon as the other tables are there, and its large records are moved to them piece by piece,
-/// between other writes. How far that has come is written in the same transaction as each piece.
+/// Converts state files of format 1, which have all records in the <c>rows</c> table. That only slows lookups, so the
+/// file has the current format once the other tables exist. Large records are then moved in batches between other
+/// writes, and the progress is committed with each batch.
 /// </summary>
 internal static class StateConversion
 {
     private const int RowsPerStep = 4096;
     private const long BytesPerStep = 1 << 20;
 
-    /// <summary>Cost: constant. An older version refuses the file from here on.</summary>
+    /// <summary>Starts the conversion in constant time. From then on, older versions reject the file.</summary>
     public static void Begin(SqliteFile db)
     {
         db.Run("BEGIN IMMEDIATE");
@@ -27,7 +27,7 @@ internal static class StateConversion
         db.Number("SELECT count(*) FROM sqlite_master WHERE name = 'conversion'") > 0;
 
     /// <summary>
-    /// Looks at the next rows and moves the large ones, within the running transaction. False: that was the end.
+    /// Moves the large records of the next batch, in the current transaction. Returns false when done.
     /// </summary>
     public static bool Step(SqliteFile db)
     {
@@ -49,7 +49,7 @@ internal static class StateConversion
     }
 
     /// <summary>
-    /// The last key of the next piece; null: there is none. The sizes of values are read, not the values.
+    /// Returns the last key of the next batch, or null if none is left. Reads only the values' sizes.
     /// </summary>
     private static byte[]? Next(SqliteFile db, byte[] reached)
     {

@@ -4,7 +4,9 @@ using Eos.Raft;
 
 namespace Eos.Kv;
 
-/// <summary>This file can't be this member's state. The message names the file and the cure.</summary>
+/// <summary>
+/// The exception thrown when a member can't use its state file. The message names the file and the remedy.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateRefused(string file, string what, string cure, Exception? cause = null)
     : Exception($"the state {file} {what}{cure}", cause)
@@ -13,10 +15,10 @@ public sealed class StateRefused(string file, string what, string cure, Exceptio
         ". A member rebuilds its state by itself if there are other members, or if its log is complete. Otherwise "
         + "restore a backup: eos restore BACKUP --data FOLDER --cluster NEW-ID (see the runbook)";
 
-    /// <summary>The file is not what was written, as opposed to foreign, in use or on a failing disk.</summary>
+    /// <summary>Whether the file is corrupt, as opposed to foreign, in use or on a failing disk.</summary>
     internal bool IsDamage { get; init; }
 
-    /// <summary>What is wrong with it, without file and cure: `is damaged: …`.</summary>
+    /// <summary>The problem, without the file name and remedy, such as <c>is damaged: …</c>.</summary>
     public string What => what;
 
     internal static StateRefused Damaged(string file, string what, Exception? cause = null) =>
@@ -33,15 +35,13 @@ public sealed class StateRefused(string file, string what, string cure, Exceptio
     internal static StateRefused Unusable(string file, Exception e) =>
         new(file, $"can't be opened: {e.Message}", ". Make its folder exist, writable and with free space", e);
 
-    /// <summary>Whether it is the disk that refuses: it may take later what it refuses now.</summary>
+    /// <summary>Checks whether the failure is a disk error, which may be transient.</summary>
     internal static bool MayPass(Exception failure) =>
         failure is SqliteFailure { IsDamage: false } or IOException or UnauthorizedAccessException
         || failure is StateRefused { InnerException: { } cause } && MayPass(cause);
 }
 
-/// <summary>
-/// Opens connections to a state's file and makes sure what it is. Cost: constant, whatever the number of rows.
-/// </summary>
+/// <summary>Opens connections to a state file and validates its identity, in constant time.</summary>
 internal static class StateDatabase
 {
     private const int ApplicationId = 0x456f7353; // "EosS", in the header of the file
@@ -54,9 +54,9 @@ internal static class StateDatabase
     public const int Format = 3;
 
     /// <summary>
-    /// The connection that writes; makes the file if there is none. What the file says then is on stable storage.
+    /// Opens the write connection, creating the file if needed. Existing contents are durable on return.
     /// </summary>
-    /// <exception cref="StateRefused"/>
+    /// <exception cref="StateRefused">The file is unusable.</exception>
     public static SqliteFile OpenWriter(string file, StateOrigin origin, StateSettings settings)
     {
         Settle(file, settings);
@@ -74,11 +74,11 @@ internal static class StateDatabase
     }
 
     /// <summary>
-    /// For a file that is closed, after its disk has failed. Returns when the disk has stored everything that is left
-    /// of it: nothing is in the write-ahead file any more.
+    /// Rewrites a closed file after a disk error. On return, its contents are durable and the WAL is empty.
     /// </summary>
-    /// <exception cref="StateRefused">The disk refuses still (<see cref="StateRefused.MayPass"/>), or the file is
-    /// damaged.</exception>
+    /// <exception cref="StateRefused">
+    /// The disk is still failing (<see cref="StateRefused.MayPass"/>), or the file is damaged.
+    /// </exception>
     public static void Recover(string file, StateOrigin origin, StateSettings settings)
     {
         var db = OpenWriter(file, origin, settings);
@@ -98,8 +98,7 @@ internal static class StateDatabase
     }
 
     /// <summary>
-    /// A further connection, for reading beside the one that writes: only that one may checkpoint, since it sees the
-    /// errors.
+    /// Opens a read connection that never checkpoints. Only the writer may, because it handles the errors.
     /// </summary>
     public static SqliteFile OpenReader(string file, StateSettings settings, long pageCache)
     {
@@ -108,12 +107,12 @@ internal static class StateDatabase
         return db;
     }
 
-    /// <summary>For reading a file that nobody writes.</summary>
+    /// <summary>Opens a file that has no writer.</summary>
     public static SqliteFile OpenAlone(string file, StateSettings settings, long pageCache) =>
         Guarded(file, settings, create: false, db => CachePages(db, pageCache));
 
-    /// <summary>Whose state it is. From then on it can be read, of whichever format it was.</summary>
-    /// <exception cref="StateRefused"/>
+    /// <summary>Returns the file's cluster id, and upgrades an older format so that it can be read.</summary>
+    /// <exception cref="StateRefused">The file is unusable.</exception>
     public static string OwnerOf(string file, StateSettings settings)
     {
         var owner = "";
@@ -121,7 +120,7 @@ internal static class StateDatabase
         return owner;
     }
 
-    /// <summary>Makes it the state of another cluster, with that mark, on stable storage.</summary>
+    /// <summary>Durably assigns the state to another cluster, with the given mark.</summary>
     public static void HandOver(string file, string cluster, StateMark mark, StateSettings settings)
     {
         using var db = Guarded(file, settings, create: false, db =>
@@ -136,7 +135,7 @@ internal static class StateDatabase
         });
     }
 
-    /// <summary>An empty file to fill in one go, without a write-ahead file: whoever fills it syncs it.</summary>
+    /// <summary>Creates a file for a bulk load, without a WAL. The caller syncs it.</summary>
     public static SqliteFile OpenBuilder(string file, string cluster, StateMark mark, StateSettings settings) =>
         Guarded(file, settings, create: true, db =>
         {
@@ -147,8 +146,8 @@ internal static class StateDatabase
         });
 
     /// <summary>
-    /// Renames a synced database over a closed state. A crash leaves one of the two, and never with the checksums of
-    /// the other.
+    /// Renames a synced database over a closed state file. A crash leaves one of the two, and never with the other's
+    /// checksums.
     /// </summary>
     public static void Replace(string file, string replacement)
     {
@@ -186,9 +185,9 @@ internal static class StateDatabase
     }
 
     /// <summary>
-    /// Who was killed, or whose fsync failed, leaves files of which the system's memory may have more than the disk,
-    /// and may not know it. So that is forgotten, and what the disk has of the write-ahead file is written again. The
-    /// database needs no writing: the write-ahead file has whatever was not synced there.
+    /// After a kill or a failed fsync, the page cache may hold data that never reached the disk. This drops the cached
+    /// pages and rewrites the WAL from the disk. The database needs no rewrite, because the WAL has all its unsynced
+    /// pages.
     /// </summary>
     private static void Settle(string file, StateSettings settings)
     {
@@ -198,13 +197,13 @@ internal static class StateDatabase
         using var db = Guarded(file, settings, create: false, db =>
         {
             db.LeaveWriteAhead();
-            db.Run("PRAGMA locking_mode = EXCLUSIVE"); // others would go on reading what is forgotten
+            db.Run("PRAGMA locking_mode = EXCLUSIVE"); // Others could read stale pages.
             if (db.Number("PRAGMA application_id") != ApplicationId)
-                return; // refused later, as it is
+                return; // The file is rejected later, unchanged.
             try
             {
                 StableStorage.WriteAgain(ahead.FullName);
-                StableStorage.Forget(file); // last: it ends the lock
+                StableStorage.Forget(file); // Must be last: it releases the lock.
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -250,8 +249,8 @@ internal static class StateDatabase
         db.Run("COMMIT");
     }
 
-    /// <summary>Makes sure what the file is before anything in it is changed. Returns whose it is.</summary>
-    /// <param name="cluster">Whose it must be; null: anybody's.</param>
+    /// <summary>Validates the file, upgrades its format, and returns its cluster id.</summary>
+    /// <param name="cluster">The required cluster id, or null for any.</param>
     private static string Open(SqliteFile db, string? cluster = null)
     {
         var (owner, format) = Identify(db, cluster);
@@ -262,9 +261,9 @@ internal static class StateDatabase
         return owner;
     }
 
-    /// <summary>Makes sure what the file is, and changes nothing.</summary>
-    /// <param name="cluster">Whose it must be; null: anybody's.</param>
-    /// <exception cref="StateRefused"/>
+    /// <summary>Validates the file without changing it.</summary>
+    /// <param name="cluster">The required cluster id, or null for any.</param>
+    /// <exception cref="StateRefused">The file is unusable.</exception>
     public static (string Owner, long Format) Identify(SqliteFile db, string? cluster)
     {
         if (db.Number("PRAGMA application_id") != ApplicationId)
@@ -297,7 +296,7 @@ internal static class StateDatabase
         return row.Next() ? row.Text(0) : throw StateRefused.Damaged(db.Path, "it does not say whose it is");
     }
 
-    /// <summary>Pages that are neither in the file nor in the write-ahead file were cut off.</summary>
+    /// <summary>Detects truncation: the database and its WAL together must be large enough for all pages.</summary>
     private static void CheckLength(SqliteFile db)
     {
         var bytes = SqliteFile.SizeOf(db.Path);

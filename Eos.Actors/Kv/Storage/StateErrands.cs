@@ -1,8 +1,8 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// A thread for what takes long beside applying and writing: snapshots, checks, copies. One errand at a time, in order;
-/// while it is held none begins, so that whoever holds it has the file's other connections closed.
+/// The background thread for long tasks on the state: snapshots, verification and copies. Tasks run one at a time, in
+/// order. While it is paused, none starts, so no task has a connection to the file open.
 /// </summary>
 internal sealed class StateErrands : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class StateErrands : IDisposable
     private bool _held;
     private bool _closing;
 
-    /// <param name="failed">Told what an errand threw: none should.</param>
+    /// <param name="failed">Receives any exception that escapes from a task.</param>
     public StateErrands(Action<Exception> failed)
     {
         _failed = failed;
@@ -21,7 +21,7 @@ internal sealed class StateErrands : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Errands that take long look at this from time to time, and give up.</summary>
+    /// <summary>Whether the thread is stopping. Long tasks poll this and abort.</summary>
     public bool IsClosing => Volatile.Read(ref _closing);
 
     public void Run(Action errand)
@@ -33,14 +33,14 @@ internal sealed class StateErrands : IDisposable
         }
     }
 
-    /// <summary>Called by an errand: none after it begins before <see cref="Release"/>.</summary>
+    /// <summary>Pauses the queue until <see cref="Release"/>. Call it from a running task.</summary>
     public void Hold()
     {
         lock (_gate)
             _held = true;
     }
 
-    /// <param name="first">Errands that go before those that are waiting.</param>
+    /// <param name="first">Tasks to run before the queued ones.</param>
     public void Release(params Action[] first)
     {
         lock (_gate)
@@ -51,7 +51,7 @@ internal sealed class StateErrands : IDisposable
         }
     }
 
-    /// <summary>Waits for the errand under way; those behind it are forgotten.</summary>
+    /// <summary>Waits for the running task and discards the queued ones.</summary>
     public void Dispose()
     {
         lock (_gate)

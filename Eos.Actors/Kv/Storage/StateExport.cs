@@ -6,12 +6,12 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// The snapshot that lagging members fetch: a file of all rows beside the state, written out when the first of them
-/// asks. At most one is there; it gives way to a newer one only when a newer one is asked for, and goes when nobody has
-/// read it for a time. Except for <see cref="IsHeld"/> and <see cref="Enqueue"/>, used on the thread of errands.
+/// Serves the snapshot that lagging members fetch: a file of all rows, written on the first request. There is at most
+/// one. It is replaced when a newer one is requested, and deleted when idle. Except for <see cref="IsHeld"/> and
+/// <see cref="Enqueue"/>, it is used on the background thread.
 /// </summary>
-/// <param name="file">The state's file.</param>
-/// <param name="kept">Told of a snapshot that was written out, when the state itself is safe that far.</param>
+/// <param name="file">The state file.</param>
+/// <param name="kept">Called for a new snapshot, once the state is durable up to it.</param>
 internal sealed class StateExport(
     string file,
     string cluster,
@@ -31,10 +31,12 @@ internal sealed class StateExport(
 
     private string Path => file + "-export";
 
-    /// <summary>Somebody is fetching it: the log after it must stay. Not for ever.</summary>
+    /// <summary>Whether a member is fetching the snapshot, so that the log after it must be retained.</summary>
     public bool IsHeld => _making || Volatile.Read(ref _queuedReads) > 0 || _hold.IsHeld;
 
-    /// <summary>A read holds the snapshot while it waits, because a backup before it may outlast the hold.</summary>
+    /// <summary>
+    /// Queues a read, which holds the snapshot while queued, since a backup ahead of it may outlast the hold.
+    /// </summary>
     public void Enqueue(Action read)
     {
         Interlocked.Increment(ref _queuedReads);
@@ -42,14 +44,14 @@ internal sealed class StateExport(
         errands.Run(() => Interlocked.Decrement(ref _queuedReads));
     }
 
-    /// <summary>What is left of an earlier life.</summary>
+    /// <summary>Deletes files left by an earlier run.</summary>
     public void Clean()
     {
         File.Delete(Path);
         File.Delete(Path + ".new");
     }
 
-    /// <summary>Frees the disk of a snapshot that nobody fetches any more.</summary>
+    /// <summary>Deletes the snapshot if no member is fetching it.</summary>
     public void Forget()
     {
         if (_ready is null || _making || IsHeld)
@@ -72,7 +74,7 @@ internal sealed class StateExport(
         Give(ready, asked, offset, maxBytes, found);
     }
 
-    /// <summary>A member that has received a damaged snapshot asks for it again from its beginning.</summary>
+    /// <summary>Discards a damaged snapshot. A member that received one requests it again from the start.</summary>
     private void DropIfDamaged()
     {
         _wasSentWhole = false;
@@ -92,9 +94,7 @@ internal sealed class StateExport(
         found(new SnapshotPiece(ready, offset, bytes.AsMemory(0, got)));
     }
 
-    /// <summary>
-    /// Writes all rows of one moment to a file. It is handed out once the state itself is as safe as the snapshot says.
-    /// </summary>
+    /// <summary>Writes a consistent snapshot, which is served once the state is durable up to its position.</summary>
     private void Make(StateWriter writer)
     {
         _making = true;
@@ -117,7 +117,7 @@ internal sealed class StateExport(
         }
     }
 
-    /// <summary>Who asked asks again; a half one must not fill the disk.</summary>
+    /// <summary>Drops the pending requests, which members retry, and deletes the partial file.</summary>
     private void GiveUp()
     {
         _making = false;

@@ -2,18 +2,18 @@ using Eos.Kernel;
 
 namespace Eos.Kv;
 
-/// <summary>Takes key and value of a configuration row, and gives the value to keep; null drops the row.</summary>
+/// <summary>Returns the value to keep for a configuration row, or null to drop the row.</summary>
 internal delegate string? ConfigurationFilter(string key, string value);
 
 /// <summary>
-/// A checkpoint without some rows of the configuration. It is built row by row, so no page of it ever holds them.
+/// Writes a checkpoint without some configuration rows. It is built row by row, so no page ever contains them.
 /// </summary>
 internal static class StateExtract
 {
     private static readonly byte[] ConfigurationPrefix = [KeySpace.System, .. SystemKeys.Configuration];
 
-    /// <summary>Writes a file with the name of the state into an empty folder, on stable storage.</summary>
-    /// <remarks>The digest is adjusted and not computed again, so damaged rows fail the copy's verification.</remarks>
+    /// <summary>Durably writes the checkpoint into an empty folder, under the state's file name.</summary>
+    /// <remarks>The digest is adjusted rather than recomputed, so damaged rows fail the copy's verification.</remarks>
     public static StateMark Write(
         string file,
         string folder,

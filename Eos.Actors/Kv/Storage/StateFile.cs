@@ -4,25 +4,26 @@ using Eos.Raft;
 
 namespace Eos.Kv;
 
-/// <summary>Whose state it is.</summary>
-/// <param name="Founders">The members that found the group; what a file says itself counts more.</param>
+/// <summary>The cluster that a state belongs to.</summary>
+/// <param name="Founders">The founding members, used only if the file has no membership.</param>
 internal sealed record StateOrigin(string Cluster, Membership Founders);
 
-/// <summary>What a state tells.</summary>
-/// <param name="Kept">On stable storage up to there; on the writer's thread.</param>
-/// <param name="Wake">On the writer's thread: <see cref="StateFile.Rest"/> has something to do.</param>
-/// <param name="Owner">Told of the disk's trouble.</param>
+/// <summary>The callbacks of a state file.</summary>
+/// <param name="Kept">Called on the writer's thread when a mark is durable.</param>
+/// <param name="Wake">Called on the writer's thread when <see cref="StateFile.Rest"/> has work.</param>
+/// <param name="Owner">Receives disk errors.</param>
 internal sealed record StateFileEvents(Action<StateMark> Kept, Action Wake, IStateMachineOwner Owner);
 
 /// <summary>
-/// Rows in a SQLite file, written behind. All changes are in memory first; whole batches of them go to the file
-/// together with the mark that they lead to, each row once however often it changed. Reads see memory, then the file.
-/// Used by one thread, which says when a batch is whole (<see cref="Seal"/>) and when it pauses (<see cref="Rest"/>);
-/// the writing is done by a <see cref="StateWriter"/>.
+/// A write-behind store on a SQLite file. Changes are buffered in memory, and a <see cref="StateWriter"/> writes whole
+/// batches with their resulting mark, each row only once. Reads check memory, then the file. One thread uses it,
+/// calling <see cref="Seal"/> after each batch and <see cref="Rest"/> between rounds.
 /// </summary>
 internal sealed class StateFile : IKvStore, IDisposable
 {
-    /// <summary>So many times the bounds may come beside a write under way while writers slow down.</summary>
+    /// <summary>
+    /// The multiple of the backlog limits that may accumulate during a flush while clients slow down.
+    /// </summary>
     private const double Slack = 4;
 
     private readonly string _file;
@@ -35,14 +36,14 @@ internal sealed class StateFile : IKvStore, IDisposable
     private readonly StateRows _rows;
 
     private StateFlush? _writing;
-    private StateFlush? _done; // set by the writer
+    private StateFlush? _done; // Set by the writer thread.
     private StateMark _sealed;
     private StateMark _written;
     private StateMark? _keeping;
-    private StateMark? _safe; // set by the writer
-    private Replay _behind; // sealed since the flush under way
-    private Replay _writingBehind; // of the flush under way
-    private long _changes; // since the last seal
+    private StateMark? _safe; // Set by the writer thread.
+    private Replay _behind; // Applied since the current flush began.
+    private Replay _writingBehind; // Included in the current flush.
+    private long _changes; // Rows changed since the last batch ended.
     private long _bytesSinceKept;
     private long _keptAt = Stopwatch.GetTimestamp();
     private long _sealedAt;
@@ -64,16 +65,13 @@ internal sealed class StateFile : IKvStore, IDisposable
 
     public KvMark Mark { get; private set; }
 
-    /// <summary>The end of the last whole batch.</summary>
+    /// <summary>The mark at the end of the last complete batch.</summary>
     public StateMark Sealed => _sealed;
 
-    /// <summary>The file has come at least so far on stable storage.</summary>
+    /// <summary>The log position up to which the file is known to be durable.</summary>
     public LogPosition Firm => (Volatile.Read(ref _safe) ?? _opened).Position;
 
-    /// <summary>
-    /// The disk may have lost some of what came after <see cref="Firm"/>: nothing more may be read or written, only
-    /// closed.
-    /// </summary>
+    /// <summary>Whether writes after <see cref="Firm"/> may be lost. If so, the file may only be closed.</summary>
     public bool IsLost => Writer.IsLost;
 
     public bool IsClosed { get; private set; }
@@ -82,8 +80,8 @@ internal sealed class StateFile : IKvStore, IDisposable
 
     public PageChecksums Checksums { get; }
 
-    /// <summary>Opens the state, or makes an empty one. Cost: constant.</summary>
-    /// <exception cref="StateRefused">Torn, corrupt or foreign.</exception>
+    /// <summary>Opens or creates the state file, in constant time.</summary>
+    /// <exception cref="StateRefused">The file is truncated, corrupt or from another cluster.</exception>
     public static StateFile Open(string file, StateOrigin origin, StateSettings settings, StateFileEvents events)
     {
         var db = StateDatabase.OpenWriter(file, origin, settings);
@@ -117,7 +115,7 @@ internal sealed class StateFile : IKvStore, IDisposable
 
     public void Commit(KvMark mark) => Mark = mark;
 
-    /// <summary>A batch is applied to its end: from here on its effects may go to the file.</summary>
+    /// <summary>Marks a batch as fully applied, so that its changes may be flushed.</summary>
     public void Seal(LogBatch batch)
     {
         if (_sealed == _written)
@@ -128,19 +126,19 @@ internal sealed class StateFile : IKvStore, IDisposable
     }
 
     /// <summary>
-    /// So much waits to be written, or would have to be applied again after a crash, that applying must pause, or
-    /// writers must slow down.
+    /// Whether the unwritten rows or the replay after a crash exceed their limit, so that applying must pause or
+    /// clients must slow down.
     /// </summary>
     public bool IsBehind => IsMuch(_rows.ChangedBytes + _rows.WritingBytes, _behind + _writingBehind, 1);
 
     /// <summary>
-    /// So much has come since the write under way began that nothing at all may be applied: the disk refuses, or
-    /// writers don't slow down.
+    /// Whether the backlog since the current flush began is so large that nothing may be applied. This happens if the
+    /// disk fails or clients don't slow down.
     /// </summary>
     public bool IsFull => IsMuch(_rows.ChangedBytes, _behind, Slack);
 
     /// <summary>
-    /// How long nothing needs to be done for writing's sake; null: until woken or until something is applied.
+    /// The time until the next flush is due, or null to wait until woken or until an entry is applied.
     /// </summary>
     public TimeSpan? Idle
     {
@@ -166,7 +164,8 @@ internal sealed class StateFile : IKvStore, IDisposable
     }
 
     /// <summary>
-    /// Between two rounds of work, at the end of a whole batch: lets go of what is written, and hands on what is due.
+    /// Retires a finished flush, starts the next if due, and trims the cache. Call it between rounds, at a batch
+    /// boundary.
     /// </summary>
     public void Rest()
     {
@@ -180,10 +179,10 @@ internal sealed class StateFile : IKvStore, IDisposable
         _rows.Evict();
     }
 
-    /// <summary>Calls back, on the thread of its user, once all that is whole is in the file.</summary>
+    /// <summary>Calls back, on the owning thread, once all complete batches are in the file.</summary>
     public void WhenWritten(Action done) => _awaited.Add((_sealed.Position.Index, done));
 
-    /// <summary>Those that <see cref="WhenWritten"/> has not called back yet; it does not any more.</summary>
+    /// <summary>Removes and returns the pending <see cref="WhenWritten"/> callbacks.</summary>
     public IReadOnlyList<Action> TakeAwaited()
     {
         Action[] awaited = [.. _awaited.Select(a => a.Done)];
@@ -191,7 +190,6 @@ internal sealed class StateFile : IKvStore, IDisposable
         return awaited;
     }
 
-    /// <summary>What there is.</summary>
     public StateFigures Figures() =>
         new(
             _sealed.Info(),
@@ -205,10 +203,7 @@ internal sealed class StateFile : IKvStore, IDisposable
             SizeOf(_file + "-export")
         );
 
-    /// <summary>
-    /// Everything that is whole goes to the file and to stable storage, unless the disk refuses; then the file is
-    /// closed.
-    /// </summary>
+    /// <summary>Flushes and syncs all complete batches, unless the disk fails, and then closes the file.</summary>
     public void Close()
     {
         _reader.Release();
@@ -217,7 +212,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         Dispose();
     }
 
-    /// <summary>Closes the file as it is.</summary>
+    /// <summary>Closes the file without a final flush.</summary>
     public void Dispose()
     {
         IsClosed = true;
@@ -225,7 +220,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         Writer.Dispose();
     }
 
-    /// <summary>At least so many times what may be behind.</summary>
+    /// <summary>Checks whether the backlog has reached a multiple of its limits.</summary>
     private bool IsMuch(long rows, Replay behind, double times) =>
         rows >= _settings.BehindBytes * times
         || behind.Changes >= _settings.Replay.Changes * times

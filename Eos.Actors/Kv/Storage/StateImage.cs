@@ -6,16 +6,16 @@ using Eos.Wire;
 namespace Eos.Kv;
 
 /// <summary>
-/// A snapshot's bytes: eight bytes that say what it is, the length of the mark, the mark, then each row in the order of
-/// keys as length of key, length of value, key, value, then a key length of all ones, and CRC-32C over everything
-/// before it. Numbers have four bytes, the least significant first.
+/// The snapshot format: eight magic bytes, the header's length, the header with the mark, the rows in key order (key
+/// length, value length, key, value), a key length of all ones, and a CRC-32C of everything before it. Numbers are four
+/// bytes, little-endian.
 /// </summary>
 internal static class StateImage
 {
     private const uint End = uint.MaxValue;
     private const int Longest = 1 << 30;
 
-    /// <summary>Bytes before each row, and after the last.</summary>
+    /// <summary>The size of a row's header, and of the trailer.</summary>
     private const int Lengths = 2 * sizeof(uint);
 
     private static ReadOnlySpan<byte> Magic => "EosSnap1"u8;
@@ -52,7 +52,7 @@ internal static class StateImage
         )
     );
 
-    /// <summary>Writes rows as they come.</summary>
+    /// <summary>Streams the rows into a snapshot.</summary>
     /// <param name="written">Receives the size of each row.</param>
     public static void Write(
         Stream target,
@@ -80,11 +80,12 @@ internal static class StateImage
     }
 
     /// <summary>
-    /// Reads the mark, then gives the rows to <paramref name="store"/> one by one. Before each step it yields how long
-    /// the source must be for it, so that it can follow one that grows. At its end the rows are those of the mark.
+    /// Reads the mark, then passes each row to <paramref name="store"/>. Before each step it yields the source length
+    /// that the step needs, so it can read a growing file.
     /// </summary>
-    /// <exception cref="InvalidDataException">It is not whole, not this cluster's, or its rows are not those that
-    ///     its mark tells of.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The snapshot is incomplete or from another cluster, or its rows do not match its digest.
+    /// </exception>
     public static IEnumerable<long> Read(
         Stream source,
         string cluster,
@@ -123,7 +124,7 @@ internal static class StateImage
             throw new InvalidDataException($"its rows have the digest {digest} instead of {head.Mark.Machine.Digest}");
     }
 
-    /// <summary>Whether the file is there and has the checksum with which it ends.</summary>
+    /// <summary>Checks whether the file exists and matches its trailing checksum.</summary>
     public static bool IsIntact(string path)
     {
         const int Piece = 64 << 10;
@@ -138,7 +139,7 @@ internal static class StateImage
         return input.Number() == expected;
     }
 
-    /// <summary>A stream with the checksum of what went through it.</summary>
+    /// <summary>Wraps a stream and computes the checksum of the bytes read or written.</summary>
     private sealed class Sum(Stream stream)
     {
         private uint _crc = Castagnoli.Start;

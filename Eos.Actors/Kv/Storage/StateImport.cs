@@ -5,9 +5,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// A snapshot that another member sends. Its pieces are gathered in a file whose name says which snapshot it is, so a
-/// restart goes on where it was; a new state is built beside the old one while they arrive. Used on the thread of
-/// errands.
+/// Receives a snapshot from another member. The chunks go to a file named after the snapshot, so a transfer resumes
+/// after a restart. A new state file is built while they arrive. It runs on the background thread.
 /// </summary>
 internal sealed class StateImport(string file, string cluster, StateSettings settings) : IDisposable
 {
@@ -15,10 +14,10 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
 
     private StateBuilder? _builder;
 
-    /// <summary>The state that was built, complete and on stable storage.</summary>
+    /// <summary>The path of the newly built state file.</summary>
     public string Built => file + "-new";
 
-    /// <summary>What is left of an earlier life, but for pieces of snapshots that are newer than the state.</summary>
+    /// <summary>Deletes files left by an earlier run, except partial snapshots that are newer than the state.</summary>
     public void Clean(LogIndex state)
     {
         DropBuilt();
@@ -27,7 +26,7 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
                 File.Delete(path);
     }
 
-    /// <summary>Keeps a piece if it follows what is here; returns how many bytes are here.</summary>
+    /// <summary>Stores a chunk unless it would leave a gap. Returns the number of bytes stored so far.</summary>
     public ulong Keep(SnapshotChunk piece)
     {
         var path = PathOf(piece.Snapshot);
@@ -44,10 +43,10 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
     }
 
     /// <summary>
-    /// Builds on with what is here, and checks it. Before the last piece it does only a few pieces' work, so that the
-    /// sender is answered soon also after a restart.
+    /// Verifies and loads the received data. Until the last chunk, each call loads only a few chunks, so that the
+    /// sender gets a prompt reply even after a restart.
     /// </summary>
-    /// <returns>False: the snapshot was broken and is thrown away.</returns>
+    /// <returns>False if the snapshot was corrupt and has been discarded.</returns>
     public bool Build(SnapshotChunk piece, ulong here)
     {
         var snapshot = piece.Snapshot;
@@ -75,7 +74,7 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
         }
         catch
         {
-            DropBuilt(); // the disk refused: what was gathered is tried again, a half state must not fill the disk
+            DropBuilt(); // Disk error: free the partial state, but keep the chunks for a retry.
             throw;
         }
     }

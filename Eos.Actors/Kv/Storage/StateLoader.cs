@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Inserts many rows with new keys. Small rows share a statement, within which SQLite appends sorted keys without
-/// searching the tree for each.
+/// Inserts many rows with new keys. Small rows share a statement, in which SQLite appends sorted keys without searching
+/// the tree for each.
 /// </summary>
 internal sealed class StateLoader(SqliteFile db)
 {
@@ -14,7 +14,7 @@ internal sealed class StateLoader(SqliteFile db)
 
     private readonly List<KvRow> _batch = new(BatchSize);
 
-    /// <summary>The row may not be in the database before <see cref="Flush"/>.</summary>
+    /// <summary>Adds a row. It may stay buffered until <see cref="Flush"/>.</summary>
     public void Add(KvRow row)
     {
         if (!StateTables.IsSmall(row.Key.Span, row.Value.Span))

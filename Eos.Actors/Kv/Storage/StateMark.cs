@@ -5,14 +5,14 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Where a state stands: the end of the last whole batch, the membership then, and the machine's own mark.
+/// A state's progress: the end of the last complete batch, the membership at that point, and the state machine's mark.
 /// </summary>
-/// <param name="LogTime">Of that batch.</param>
+/// <param name="LogTime">The log time of that batch.</param>
 internal sealed record StateMark(LogPosition Position, TimeSpan LogTime, Membership Membership, KvMark Machine)
 {
     public SnapshotInfo Info(ulong size = 0) => new(Position, LogTime, Membership, size);
 
-    /// <summary>Writes it within the running transaction.</summary>
+    /// <summary>Writes the mark in the current transaction.</summary>
     public void Save(SqliteFile db)
     {
         var members = RaftWire.Members.Encode(Membership);
@@ -33,7 +33,7 @@ internal sealed record StateMark(LogPosition Position, TimeSpan LogTime, Members
             .Run();
     }
 
-    /// <exception cref="StateRefused">It is not there, or not whole.</exception>
+    /// <exception cref="StateRefused">The mark is missing or corrupt.</exception>
     public static StateMark Load(SqliteFile db)
     {
         using var row = db.Query(

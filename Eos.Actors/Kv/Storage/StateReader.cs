@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Rows as the file has them, on a connection of its own. All that is read between two <see cref="Release"/> is from
-/// one moment.
+/// Reads rows from the state file on its own connection. All reads between two calls of <see cref="Release"/> share one
+/// transaction.
 /// </summary>
 internal sealed class StateReader : IDisposable
 {
@@ -24,8 +24,8 @@ internal sealed class StateReader : IDisposable
     }
 
     /// <summary>
-    /// Rows with from &lt;= key &lt; until, read in pages that grow up to a bound in rows and one in bytes, so that no
-    /// statement is open between two rows.
+    /// Enumerates the rows with <c>from &lt;= key &lt; until</c>. They are read in growing, bounded pages, so that no
+    /// statement stays open between rows.
     /// </summary>
     public IEnumerable<KvRow> Range(byte[] from, byte[] until)
     {
@@ -43,10 +43,7 @@ internal sealed class StateReader : IDisposable
         }
     }
 
-    /// <summary>
-    /// Ends the moment that is being read, so that the next read sees what was committed, and the write-ahead file may
-    /// begin again.
-    /// </summary>
+    /// <summary>Ends the read transaction, so that later reads see new commits and the WAL can be reset.</summary>
     public void Release()
     {
         if (!_held)
@@ -61,7 +58,7 @@ internal sealed class StateReader : IDisposable
         _db.Dispose();
     }
 
-    /// <summary>Whether there may be more behind it.</summary>
+    /// <summary>Reads one page and returns whether more rows may follow.</summary>
     private bool Page(byte[] from, byte[] until, int size, List<KvRow> page)
     {
         using var rows = StateTables.Range(_db, from, until, size);

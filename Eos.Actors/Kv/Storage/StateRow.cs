@@ -1,42 +1,40 @@
 namespace Eos.Kv;
 
-/// <summary>
-/// A row in memory: as it is now, whether the file has it or not. Its arrays are never changed, only replaced.
-/// </summary>
+/// <summary>A cached row with its current value, flushed or not. Its arrays are replaced, never modified.</summary>
 internal sealed class StateRow(byte[] key, byte[]? value)
 {
-    /// <summary>What a row costs besides its bytes.</summary>
+    /// <summary>The memory overhead of a row, in bytes.</summary>
     private const int Overhead = 160;
 
     public byte[] Key => key;
 
-    /// <summary>Null: there is no such row.</summary>
+    /// <summary>The value, or null if the row does not exist.</summary>
     public byte[]? Value { get; set; } = value;
 
-    /// <summary>The generation of writes in which it was changed last; 0 for one that was only read.</summary>
+    /// <summary>The flush generation of the last change, or 0 if the row was only read.</summary>
     public long Changed { get; set; }
 
-    /// <summary>The generation in which it was noted last as one that the file may lack.</summary>
+    /// <summary>The last generation in which the key was recorded as possibly missing from the file.</summary>
     public long Fresh { get; set; }
 
-    /// <summary>The file is known to lack it, once the write under way has ended.</summary>
+    /// <summary>Whether the file is known not to have the row once the current flush ends.</summary>
     public bool IsNew { get; set; }
 
-    /// <summary>Looked at since the cache last thought of dropping it.</summary>
+    /// <summary>Whether the row was read since the last eviction pass.</summary>
     public bool Used { get; set; }
 
     public int Size => key.Length + (Value?.Length ?? 0) + Overhead;
 }
 
-/// <summary>A row on its way to the file. Sorts by key.</summary>
-/// <param name="Value">Null: it is gone.</param>
-/// <param name="IsNew">The file has no row of that key.</param>
+/// <summary>A row to be flushed, ordered by key.</summary>
+/// <param name="Value">The value, or null if deleted.</param>
+/// <param name="IsNew">Whether the key is absent from the file.</param>
 internal readonly record struct ChangedRow(byte[] Key, byte[]? Value, bool IsNew) : IComparable<ChangedRow>
 {
     public int CompareTo(ChangedRow other) => Key.AsSpan().SequenceCompareTo(other.Key);
 }
 
-/// <summary>Keys of rows by their bytes, also found by a span.</summary>
+/// <summary>Compares row keys by their bytes, and supports lookups by span.</summary>
 internal sealed class KeyBytes
     : IEqualityComparer<byte[]>,
         IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>,

@@ -1,8 +1,8 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// Rows in memory before a file: those that changed since it was written, and as many others as there is room for.
-/// Changes have generations: those of the current one can still change, those of the one before are being written.
+/// The row cache of a state file. It holds all unflushed rows, and as many others as fit. Changes have generations: the
+/// current one is still open, and the previous one is being flushed.
 /// </summary>
 internal sealed class StateRows
 {
@@ -26,10 +26,10 @@ internal sealed class StateRows
         _bySpan = _rows.GetAlternateLookup<ReadOnlySpan<byte>>();
     }
 
-    /// <summary>The file has no row at all: no need to look.</summary>
+    /// <summary>Whether the file has no rows, so that reads can skip it.</summary>
     public bool FileIsEmpty { get; set; }
 
-    /// <summary>All rows in memory.</summary>
+    /// <summary>The size of all cached rows, in bytes.</summary>
     public long Bytes => _bytes;
 
     public long ChangedBytes { get; private set; }
@@ -43,7 +43,7 @@ internal sealed class StateRows
         return row.Value;
     }
 
-    /// <summary>There is no such row. One that is not in memory is not in the file either, then.</summary>
+    /// <summary>Records that a row does not exist, so that the file need not be read.</summary>
     public void NoteAbsent(ReadOnlySpan<byte> key)
     {
         if (Find(key) is null)
@@ -71,7 +71,7 @@ internal sealed class StateRows
         ChangedBytes += row.Size;
     }
 
-    /// <summary>Memory and file merged in the order of keys.</summary>
+    /// <summary>Enumerates the rows of the cache and the file, merged in key order.</summary>
     public IEnumerable<KvRow> Range(ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> until)
     {
         if (from.Span.SequenceCompareTo(until.Span) >= 0)
@@ -98,7 +98,7 @@ internal sealed class StateRows
         }
     }
 
-    /// <summary>Ends the generation: its rows, to be written, but for those that came and went within it.</summary>
+    /// <summary>Ends the generation and returns its changes, except rows both created and deleted in it.</summary>
     public List<ChangedRow> TakeChanged()
     {
         var taken = new List<ChangedRow>(_changed.Count);
@@ -117,7 +117,7 @@ internal sealed class StateRows
         return taken;
     }
 
-    /// <summary>What was taken is in the file, and every read of the file from now on sees it.</summary>
+    /// <summary>Records that the flushed generation is now visible to reads of the file.</summary>
     public void Written()
     {
         _writtenGeneration = _generation - 1;
@@ -125,9 +125,7 @@ internal sealed class StateRows
         _writingFresh = new FreshKeys();
     }
 
-    /// <summary>
-    /// Drops rows that the file has until the rest fits: those first that were not looked at for long (second chance).
-    /// </summary>
+    /// <summary>Evicts clean rows until the cache fits, using the second-chance algorithm.</summary>
     public void Evict()
     {
         var room = _room + ChangedBytes + WritingBytes;
@@ -178,7 +176,7 @@ internal sealed class StateRows
         return row.Value is { } value ? new KvRow(row.Key, value) : null;
     }
 
-    /// <summary>Keys that the file may lack, each once.</summary>
+    /// <summary>Returns the distinct keys that may be missing from the file.</summary>
     private IEnumerable<byte[]> Fresh(byte[] from, byte[] until)
     {
         if (_writingFresh.IsEmpty)

@@ -3,9 +3,9 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Reads all rows from the disk in the background, and compares their digest with the one that members compare with
-/// each other. Pages that have no checksum get one on the way. It runs in short steps on the thread of errands, so
-/// snapshots and checkpoints need not wait for it. Damage is thrown there.
+/// Reads all rows from the disk in the background and verifies the state's digest. Pages without a checksum get one. It
+/// runs in short steps on the background thread, so snapshots and checkpoints need not wait. Damage throws an exception
+/// on that thread.
 /// </summary>
 internal sealed class StateScrub : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class StateScrub : IDisposable
     private readonly Timer _timer;
     private Pass? _pass;
 
-    /// <param name="writer">The current writer of the file.</param>
+    /// <param name="writer">Returns the file's current writer.</param>
     public StateScrub(string file, StateSettings settings, StateErrands errands, Func<StateWriter> writer)
     {
         _file = file;
@@ -44,7 +44,7 @@ internal sealed class StateScrub : IDisposable
         Start();
     }
 
-    /// <summary>Ends the running pass, if there is one, and repeats it after the current errand.</summary>
+    /// <summary>Cancels the running pass, if any, and restarts it after the current background task.</summary>
     public void Postpone()
     {
         if (_pass is not null)
@@ -63,7 +63,7 @@ internal sealed class StateScrub : IDisposable
         pass.Writer.LongReading(begins: false);
     }
 
-    /// <summary>Call it after the thread of errands has ended.</summary>
+    /// <summary>Call this after the background thread has stopped.</summary>
     public void Dispose()
     {
         _timer.Dispose();
@@ -99,7 +99,7 @@ internal sealed class StateScrub : IDisposable
         var hasMore = false;
         try
         {
-            // The recovery from a failed sync needs the file for itself.
+            // Recovery from a failed sync needs exclusive access to the file.
             hasMore = !pass.Writer.IsLost && Advance(pass.Rows);
         }
         finally

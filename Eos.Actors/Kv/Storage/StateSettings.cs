@@ -4,18 +4,18 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Kv;
 
-/// <summary>Settings of a member's state on disk: `eos.qdb.state`.</summary>
-/// <param name="PageSize">Bytes of a page of a new file.</param>
-/// <param name="CacheBytes">Rows that are held in memory besides those that wait to be written.</param>
-/// <param name="PageCacheBytes">Pages that SQLite holds for the thread that applies.</param>
-/// <param name="BehindBytes">Rows that may wait to be written; applying pauses at this bound.</param>
-/// <param name="Replay">What a start may have to apply again from the log; applying pauses at this bound too.</param>
-/// <param name="FlushInterval">Longest time for which a row waits to be written.</param>
-/// <param name="Keep">When the state is made safe against a power failure, so that the log before it may go.</param>
-/// <param name="CheckpointAfter">Bytes of the write-ahead file after which they are moved to the database.</param>
-/// <param name="RetryInterval">Between two tries of a write that the disk refused.</param>
-/// <param name="SnapshotHold">A snapshot that no lagging member has read for so long is given up.</param>
-/// <param name="LockWait">How long to wait at opening for an earlier process that still has the file.</param>
+/// <summary>The settings of a member's state file: <c>eos.qdb.state</c>. Sizes are in bytes.</summary>
+/// <param name="PageSize">The page size of a new file.</param>
+/// <param name="CacheBytes">The size of the row cache, excluding unwritten rows.</param>
+/// <param name="PageCacheBytes">The size of SQLite's page cache for the applying thread.</param>
+/// <param name="BehindBytes">The size of unwritten rows at which applying pauses.</param>
+/// <param name="Replay">The amount of log to replay after a restart at which applying pauses.</param>
+/// <param name="FlushInterval">The max time that a row stays unwritten.</param>
+/// <param name="Keep">When the state is synced, so that the log before it can be trimmed.</param>
+/// <param name="CheckpointAfter">The WAL size that triggers a checkpoint.</param>
+/// <param name="RetryInterval">The time between retries of a failed write.</param>
+/// <param name="SnapshotHold">How long a snapshot that no member reads is retained.</param>
+/// <param name="LockWait">How long opening waits for an earlier process to release the file.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateSettings(
     int PageSize,
@@ -34,7 +34,7 @@ public sealed record StateSettings(
     /// <summary>The time between two background checks of all rows.</summary>
     internal TimeSpan ScrubInterval { get; init; } = Timeout.InfiniteTimeSpan;
 
-    /// <summary>The time from the start to the first of these checks, unless the interval is shorter.</summary>
+    /// <summary>The time from startup to the first background check, unless the interval is shorter.</summary>
     internal TimeSpan ScrubDelay { get; init; }
 
     public static StateSettings From(Settings s)
@@ -87,9 +87,9 @@ public sealed record StateSettings(
     }
 }
 
-/// <summary>Work that the log has and the state's file has not.</summary>
-/// <param name="Changes">Rows that were set or removed, each time.</param>
-/// <param name="LogBytes">Entries that did it.</param>
+/// <summary>The amount of work that is in the log but not yet in the state file.</summary>
+/// <param name="Changes">The number of row writes and deletions.</param>
+/// <param name="LogBytes">The size of the log entries.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Replay(long Changes, long LogBytes)
 {
@@ -106,7 +106,7 @@ public readonly record struct Replay(long Changes, long LogBytes)
     }
 }
 
-/// <summary>Whichever comes first of what was applied since the last time the state was made safe.</summary>
+/// <summary>The thresholds for syncing the state file. Whichever is reached first triggers a sync.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KeepPace(ulong Entries, long Bytes, TimeSpan Interval)
 {

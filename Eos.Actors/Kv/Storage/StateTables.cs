@@ -3,21 +3,20 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Where rows lie in a state's file. To compare a key SQLite reads the whole record that it is part of, so one large
-/// record slows down every search that passes it. `rows` therefore holds small records only, in the order of their
-/// keys; `large_rows` holds larger ones, found by an index of their keys; `long_key_rows` holds those whose keys are
-/// long themselves. Each key is in one table at most.
+/// The tables of a state file. SQLite reads a whole record to compare its key, so one large record slows every search
+/// that passes it. <c>rows</c> therefore holds only small records, in key order; <c>large_rows</c> holds larger ones,
+/// with a key index; <c>long_key_rows</c> holds those with long keys. Each key is in at most one table.
 /// </summary>
 internal static class StateTables
 {
     /// <summary>
-    /// Largest record of `rows`: bytes of key and value. Readers look in both tables, so it may be changed.
+    /// The max size of key plus value in <c>rows</c>, in bytes. It can be changed, as readers check both tables.
     /// </summary>
     public const int SmallRecord = 200;
 
     /// <summary>
-    /// Longest key of `large_rows`, in bytes: with 4 KiB pages an entry of the index then needs no second page. Part of
-    /// the format.
+    /// The max key size in <c>large_rows</c>, in bytes, so that an index entry needs no overflow page with 4 KiB pages.
+    /// It is part of the format.
     /// </summary>
     public const int ShortKey = 900;
 
@@ -43,7 +42,7 @@ internal static class StateTables
     public static void CreateSmall(SqliteFile db) =>
         db.Run($"CREATE TABLE {Small.Name} (k BLOB PRIMARY KEY, v BLOB NOT NULL) WITHOUT ROWID");
 
-    /// <summary>The tables that files of format 1 lack.</summary>
+    /// <summary>Creates the tables that format 1 lacks.</summary>
     public static void CreateLarge(SqliteFile db)
     {
         db.Run($"CREATE TABLE {Large.Name} (k BLOB PRIMARY KEY, v BLOB NOT NULL)");
@@ -56,15 +55,15 @@ internal static class StateTables
     public static bool IsSmall(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         key.Length + value.Length <= SmallRecord;
 
-    /// <summary>Whether there is any record outside of `rows`.</summary>
+    /// <summary>Checks whether any record is outside <c>rows</c>.</summary>
     public static bool HasLarge(SqliteFile db) =>
         db.Number($"SELECT EXISTS (SELECT 1 FROM {Large.Name}) OR EXISTS (SELECT 1 FROM {LongKey.Name})") != 0;
 
-    /// <summary>For a record whose key no other table has.</summary>
+    /// <summary>Writes a record whose key is known not to be in another table.</summary>
     public static void PutInOwnTable(SqliteFile db, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         db.Query((IsSmall(key, value) ? Small : LargeFor(key)).Put).Bind(1, key).Bind(2, value).Run();
 
-    /// <summary>A statement for so many small records. It never aborts, so it needs no statement journal.</summary>
+    /// <summary>Returns SQL that inserts small records. It never aborts, so it needs no statement journal.</summary>
     public static string InsertSmall(int count) =>
         $"INSERT OR IGNORE INTO {Small.Name} (k, v) VALUES {string.Join(", ", Enumerable.Repeat("(?, ?)", count))}";
 
@@ -81,16 +80,15 @@ internal static class StateTables
             Delete(db, LargeFor(key), key);
     }
 
-    /// <summary>Keys and values in the order of keys.</summary>
+    /// <summary>Returns all keys and values in key order.</summary>
     public static SqliteRows All(SqliteFile db) => db.Query(AllRows).Rows();
 
-    /// <summary>The first rows with from &lt;= key &lt; until.</summary>
+    /// <summary>Returns up to <c>max</c> rows with <c>from &lt;= key &lt; until</c>.</summary>
     public static SqliteRows Range(SqliteFile db, ReadOnlySpan<byte> from, ReadOnlySpan<byte> until, int max) =>
         db.Query(RangeRows).Bind(1, from).Bind(2, until).Bind(3, max).Rows();
 
     /// <summary>
-    /// Moves what is too large for `rows` out of a part of it: keys behind <paramref name="after"/> up to
-    /// <paramref name="last"/>.
+    /// Moves oversized records out of <c>rows</c>, for the keys with <c>after &lt; key &lt;= last</c>.
     /// </summary>
     public static void MoveLarge(SqliteFile db, ReadOnlySpan<byte> after, ReadOnlySpan<byte> last)
     {
@@ -114,7 +112,7 @@ internal static class StateTables
     private static void Delete(SqliteFile db, Table table, ReadOnlySpan<byte> key) =>
         db.Query(table.Delete).Bind(1, key).Run();
 
-    /// <summary>SQLite merges the tables by their keys; it sorts nothing.</summary>
+    /// <summary>Builds a query over all tables, which SQLite merges by key without sorting.</summary>
     private static string Merged(string where) =>
         string.Join(
             " UNION ALL ",

@@ -3,18 +3,19 @@ using Eos.Kernel;
 
 namespace Eos.Kv;
 
-/// <summary>Rows to write together, with the mark that they lead to.</summary>
-/// <param name="Rows">In any order.</param>
-/// <param name="Keep">It shall be on stable storage.</param>
+/// <summary>The rows to write in one transaction, with their resulting mark.</summary>
+/// <param name="Rows">The rows, in any order.</param>
+/// <param name="Keep">Whether to sync the transaction.</param>
 internal sealed record StateFlush(List<ChangedRow> Rows, StateMark Mark, bool Keep);
 
-/// <summary>What a writer tells, on its thread.</summary>
-/// <param name="Written">A flush is in the file: readers that begin now see it.</param>
-/// <param name="Kept">It is on stable storage.</param>
-/// <param name="Disk">The disk refuses, or works again (null).</param>
-/// <param name="Lost">The disk may have lost some of what was written since the last that was kept: the file must be
-/// closed, and opened again once the disk works.</param>
-/// <param name="Failed">The file can't be gone on with.</param>
+/// <summary>The callbacks of a state writer, called on its thread.</summary>
+/// <param name="Written">A flush is committed and visible to new readers.</param>
+/// <param name="Kept">A flush is durable.</param>
+/// <param name="Disk">Receives a disk error, or null when the disk works again.</param>
+/// <param name="Lost">
+/// Writes since the last sync may be lost. The file must be closed, and reopened once the disk works.
+/// </param>
+/// <param name="Failed">The file is permanently unusable.</param>
 internal sealed record StateWriterEvents(
     Action<StateFlush> Written,
     Action<StateMark> Kept,
@@ -24,21 +25,20 @@ internal sealed record StateWriterEvents(
 );
 
 /// <summary>
-/// Writes to a state's file on a thread of its own: one transaction a flush. A full disk is asked again until it takes
-/// the flush; nothing is skipped. Between flushes it gives free pages back, moves the write-ahead file into the
-/// database, converts a file of an older format and does the jobs that others bring.
+/// Writes to a state file on its own thread, one transaction per flush. On a full disk, a flush is retried until it
+/// succeeds. Between flushes, the thread releases free pages, checkpoints the WAL, converts older formats and runs
+/// queued jobs.
 /// </summary>
 /// <remarks>
-/// After an fsync that failed nothing more is written on this connection: another one could succeed without the bytes
-/// that were lost. SQLite's own checkpoints, the one on closing included, would do that and tell of no error, so all of
-/// them are ordered here.
+/// After a failed fsync, nothing more is written on the connection, because a later fsync could succeed without the
+/// lost data. SQLite's automatic checkpoints, including the one on close, would do so silently, so this class runs all
+/// checkpoints itself.
 /// </remarks>
 internal sealed class StateWriter : IDisposable
 {
     private const int TidyPages = 256;
 
-    /// <param name="GivenUp">Called instead of <paramref name="Work"/> being done to its end: the file is
-    /// closed.</param>
+    /// <param name="GivenUp">Called if the file is closed before <paramref name="Work"/> completes.</param>
     private sealed record Job(Action<SqliteFile> Work, Action<Exception> GivenUp);
 
     private readonly object _gate = new();
@@ -49,16 +49,16 @@ internal sealed class StateWriter : IDisposable
     private readonly Queue<Job> _jobs = [];
     private readonly Queue<StateFlush> _flushes = [];
     private bool _closing;
-    private Exception? _ended; // why nothing more is written
+    private Exception? _ended; // The error that stopped all writing.
     private volatile bool _isLost;
     private volatile ChangeSpool? _spool;
     private int _longReaders;
 
-    // the thread's own
+    // Used only by the writer thread.
     private readonly SqliteFile _db;
-    private bool _untidy = true; // an earlier life may have left something
-    private bool _isOld; // a part of the file is as an older format has it
-    private bool? _hasLarge; // null: that is not known yet
+    private bool _untidy = true; // An earlier run may have left free pages.
+    private bool _isOld; // Part of the file is still in an older format.
+    private bool? _hasLarge; // Null until known.
     private bool _failing;
 
     public StateWriter(SqliteFile db, StateSettings settings, StateWriterEvents events)
@@ -72,10 +72,10 @@ internal sealed class StateWriter : IDisposable
         _thread.Start();
     }
 
-    /// <summary>See <see cref="StateWriterEvents.Lost"/>.</summary>
+    /// <summary>Whether unsynced writes may be lost; see <see cref="StateWriterEvents.Lost"/>.</summary>
     public bool IsLost => _isLost;
 
-    /// <summary>Writes, in order.</summary>
+    /// <summary>Queues a flush. Flushes are written in order.</summary>
     public void Write(StateFlush flush)
     {
         lock (_gate)
@@ -85,8 +85,8 @@ internal sealed class StateWriter : IDisposable
         }
     }
 
-    /// <summary>Does something with the connection between two flushes; again when the disk is full.</summary>
-    /// <param name="givenUp">Called instead when the file is closed, or its disk fails, before that is done.</param>
+    /// <summary>Runs a job on the connection between flushes, retrying while the disk is full.</summary>
+    /// <param name="givenUp">Called if the file is closed or the disk fails before the job completes.</param>
     public void Do(Action<SqliteFile> work, Action<Exception> givenUp)
     {
         Exception? ended;
@@ -101,13 +101,10 @@ internal sealed class StateWriter : IDisposable
             givenUp(ended);
     }
 
-    /// <summary>
-    /// Makes sure that what is in the file is on stable storage; <paramref name="done"/> is called when it is.
-    /// </summary>
+    /// <summary>Makes all committed data durable, then calls <paramref name="done"/>.</summary>
     /// <remarks>
-    /// What a checkpoint has moved into the database is safe; the rest is in the write-ahead file. A commit could not
-    /// do it: SQLite syncs nothing when no page changes. The database itself must not be opened here: closing it would
-    /// end SQLite's locks.
+    /// Checkpointed data is already durable, so only the WAL is synced. An empty commit would not do, as SQLite syncs
+    /// only if a page changes. This method must not open the database file: closing it would release SQLite's locks.
     /// </remarks>
     public void Sync(Action done, Action<Exception> givenUp) =>
         Do(
@@ -122,7 +119,7 @@ internal sealed class StateWriter : IDisposable
             givenUp
         );
 
-    /// <summary>Tries to move the write-ahead file into the database, and calls back whatever the outcome.</summary>
+    /// <summary>Attempts a WAL checkpoint, and calls back whatever the outcome.</summary>
     public void Checkpoint(Action done) =>
         Do(
             db =>
@@ -133,14 +130,14 @@ internal sealed class StateWriter : IDisposable
             _ => done()
         );
 
-    /// <summary>Appends the rows of every flush that commits from now on to the spool; null ends that.</summary>
+    /// <summary>Appends the rows of all later flushes to the spool. Pass null to stop.</summary>
     public void SpoolTo(ChangeSpool? spool) => _spool = spool;
 
-    /// <summary>While somebody reads for long, the write-ahead file is not waited for.</summary>
+    /// <summary>Registers the start or end of a long read, during which checkpoints do not wait for readers.</summary>
     public void LongReading(bool begins) =>
         _ = begins ? Interlocked.Increment(ref _longReaders) : Interlocked.Decrement(ref _longReaders);
 
-    /// <summary>Writes what it was given, unless the disk refuses, and closes the file. May be called again.</summary>
+    /// <summary>Writes the queued flushes, unless the disk fails, and closes the file. It is idempotent.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -170,8 +167,7 @@ internal sealed class StateWriter : IDisposable
     }
 
     /// <summary>
-    /// Takes as long as the write before it took, so that neither waits for the other: writing is slow until this is
-    /// done.
+    /// Converts for as long as the last write took, so that neither starves. Writes are slow until the conversion ends.
     /// </summary>
     private void Convert(TimeSpan time)
     {
@@ -206,7 +202,7 @@ internal sealed class StateWriter : IDisposable
 
     private bool HasWork => _flushes.Count > 0 || _jobs.Count > 0 || _untidy || _isOld;
 
-    /// <summary>Does something that the disk may refuse.</summary>
+    /// <summary>Runs work on the connection and handles disk errors.</summary>
     private void Guarded(Action<SqliteFile> work)
     {
         if (_ended is not null)
@@ -253,7 +249,7 @@ internal sealed class StateWriter : IDisposable
             _jobs.Dequeue();
     }
 
-    /// <param name="keep">The commit syncs the write-ahead file, and with it all commits before.</param>
+    /// <param name="keep">Whether the commit syncs the WAL, and with it all earlier commits.</param>
     private static void Transact(SqliteFile db, Action work, bool keep)
     {
         if (keep)
@@ -265,7 +261,7 @@ internal sealed class StateWriter : IDisposable
             db.Run("PRAGMA synchronous = NORMAL");
     }
 
-    /// <summary>A new record costs one search instead of two, and so does each while all are small.</summary>
+    /// <summary>Writes the rows. New rows need one search instead of two, as do all while none is large.</summary>
     private void Put(SqliteFile db, List<ChangedRow> rows)
     {
         if (!_isOld)
@@ -287,7 +283,7 @@ internal sealed class StateWriter : IDisposable
         }
     }
 
-    /// <summary>Gives a piece of the free pages back to the file system when they outnumber the used ones.</summary>
+    /// <summary>Returns some free pages to the file system if they outnumber the used ones.</summary>
     private void Tidy(SqliteFile db)
     {
         var free = db.Number("PRAGMA freelist_count");
@@ -300,8 +296,8 @@ internal sealed class StateWriter : IDisposable
             db.Run("PRAGMA wal_checkpoint(PASSIVE)");
     }
 
-    /// <summary>All is committed already: when the disk is full, a later one moves it.</summary>
-    /// <param name="from">Bytes of the write-ahead file from which on it is moved, on a disk with room.</param>
+    /// <summary>Runs a checkpoint if due. On a full disk it can wait, as all data is already committed.</summary>
+    /// <param name="from">The WAL size threshold in bytes, if there is enough free space.</param>
     private void Checkpoint(SqliteFile db, long from)
     {
         var wal = new FileInfo(_file + "-wal");
@@ -318,7 +314,7 @@ internal sealed class StateWriter : IDisposable
         catch (SqliteFailure e) when (IsPause(e)) { }
     }
 
-    /// <summary>What can be tried again on the same connection: nothing that was written before is in doubt.</summary>
+    /// <summary>Checks whether the error leaves earlier writes intact, so that the same connection can retry.</summary>
     private static bool IsPause(Exception failure) =>
         failure is SqliteFailure { IsFull: true } or SqliteFailure { IsBusy: true };
 
@@ -359,7 +355,7 @@ internal sealed class StateWriter : IDisposable
         }
     }
 
-    /// <summary>Nothing more is written.</summary>
+    /// <summary>Stops all writing and fails the queued jobs.</summary>
     private void End(Exception why)
     {
         Job[] jobs;
@@ -373,7 +369,7 @@ internal sealed class StateWriter : IDisposable
             job.GivenUp(why);
     }
 
-    /// <summary>What can't be moved into the database now is found in the write-ahead file by the next life.</summary>
+    /// <summary>Checkpoints and closes the file. If the checkpoint fails, the next run reads the WAL.</summary>
     private void Close()
     {
         var isMoved = false;

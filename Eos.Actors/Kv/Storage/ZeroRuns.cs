@@ -10,7 +10,7 @@ namespace Eos.Kv;
 /// </summary>
 internal static class ZeroRuns
 {
-    /// <summary>Bytes of the end of a key that does not end in zeros.</summary>
+    /// <summary>The length of the terminator of a key that does not end in zeros, in bytes.</summary>
     public const int EndLength = 2;
 
     private const int LongRun = 127;
@@ -37,7 +37,7 @@ internal static class ZeroRuns
         return [.. bytes, 0, (byte)zeros];
     }
 
-    /// <param name="length">How many of the bytes were the key.</param>
+    /// <param name="length">The number of encoded bytes that were consumed.</param>
     public static byte[] Decode(ReadOnlySpan<byte> bytes, out int length)
     {
         var key = new List<byte>(bytes.Length);

@@ -3,7 +3,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>Numbers that are given once. The first of each counter is 1.</summary>
+/// <summary>Allocates numbers from named counters. Each counter starts at 1 and never repeats a number.</summary>
 internal sealed class Counters(KeySpace rows)
 {
     public IAnswer Take(TakeNumbers entry)

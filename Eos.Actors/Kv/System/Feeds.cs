@@ -19,7 +19,7 @@ internal sealed class Feeds(KeySpace rows)
 {
     public const string Index = "feed";
 
-    /// <summary>Who has made a change, as <see cref="IndexOp.Number"/>. With 0 it completes an earlier one.</summary>
+    /// <summary>The values of <see cref="IndexOp.Number"/> for a change's author. 0 marks a follow-up.</summary>
     public const long ByUser = 1,
         ByMirror = 2;
 
@@ -40,7 +40,7 @@ internal sealed class Feeds(KeySpace rows)
     public static bool Allows(TreeState state, long author) =>
         author == 0 || state == (author == ByMirror ? TreeState.Following : TreeState.Writable);
 
-    /// <summary>A directory may have decided before it heard that its tree was demoted or promoted.</summary>
+    /// <summary>Rejects changes that a directory made before it saw its tree's demotion or promotion.</summary>
     public Refused? Refuse(ImmutableArray<IndexOp> changes)
     {
         foreach (var change in changes)

@@ -3,28 +3,28 @@ using System.Globalization;
 
 namespace Eos.Kv;
 
-/// <summary>What one journal says of one key of an index.</summary>
-/// <param name="IsNumber">The value is a number, which readers add to those of other journals.</param>
-/// <param name="Entry">The log index of the entry that wrote it.</param>
+/// <summary>One journal's value for one index key.</summary>
+/// <param name="IsNumber">Whether the value is a number that readers add to those of other journals.</param>
+/// <param name="Entry">The index of the log entry that wrote the row.</param>
 internal readonly record struct IndexRow(byte[] Key, bool IsNumber, ulong Entry, ReadOnlyMemory<byte> Value);
 
-/// <summary>How rows of indexes lie in the store. The bytes of a form never change.</summary>
+/// <summary>A storage encoding of index rows. An existing encoding must never change.</summary>
 internal interface IIndexForm
 {
     byte[] KeyOf(string index, ReadOnlySpan<byte> key, ReadOnlySpan<byte> journal);
 
     byte[] ValueOf(IndexRow row, ReadOnlySpan<byte> journal);
 
-    /// <summary>Takes apart what <see cref="KeyOf"/> and <see cref="ValueOf"/> have made.</summary>
+    /// <summary>Decodes a row that was encoded by <see cref="KeyOf"/> and <see cref="ValueOf"/>.</summary>
     IndexRow Parse(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> value);
 
-    /// <summary>Rows whose keys have the prefix, from that key on, in the order of keys. Lazy.</summary>
+    /// <summary>Lazily reads the rows whose keys have the prefix, in key order, starting at <c>from</c>.</summary>
     IEnumerable<IndexRow> Read(KeySpace rows, string index, byte[] prefix, byte[] from);
 }
 
 /// <summary>
-/// The form up to format 3. Key: `i`, the name behind its length, the key as a hint, slot and id of the journal. Value:
-/// kind, entry, value.
+/// The index encoding up to format 3. Key: <c>i</c>, the length-prefixed index name, the key as a hint, and the
+/// journal's slot and id. Value: kind, log index, value.
 /// </summary>
 internal sealed class LongIndexForm : IIndexForm
 {
@@ -69,13 +69,13 @@ internal sealed class LongIndexForm : IIndexForm
 }
 
 /// <summary>
-/// The form since format 4, without the zeros that numbers begin with. Key: `I`, the name and its end, the key by
-/// <see cref="ZeroRuns"/>, the journal. The journal of a directory is its number. Value: flags and the length of the
-/// entry, the entry, the value. A value that begins with the number of its directory is stored without it.
+/// The index encoding since format 4, which omits the leading zeros of numbers. Key: <c>I</c>, the terminated index
+/// name, the key encoded by <see cref="ZeroRuns"/>, and the journal (for a directory, only its id). Value: flags and
+/// the length of the log index, the log index, and the value without a leading copy of the directory id.
 /// </summary>
 internal sealed class ShortIndexForm : IIndexForm
 {
-    /// <summary>No text in UTF-8 has this byte.</summary>
+    /// <summary>Terminates the index name. This byte never occurs in UTF-8.</summary>
     private const byte NameEnd = 0xff;
 
     private const byte OtherJournal = 0xff;
@@ -105,7 +105,7 @@ internal sealed class ShortIndexForm : IIndexForm
 
     public IEnumerable<IndexRow> Read(KeySpace rows, string index, byte[] prefix, byte[] from)
     {
-        // zeros at the end of the prefix may be part of a longer run
+        // Trailing zeros of the prefix may be part of a longer run.
         var common = ZeroRuns.Encode(prefix.AsSpan().TrimEnd((byte)0))[..^ZeroRuns.EndLength];
         byte[] under = [.. Head(index), .. common];
         return rows.Under(under, ZeroRuns.Encode(from).AsMemory(common.Length))
@@ -132,7 +132,7 @@ internal sealed class ShortIndexForm : IIndexForm
         return whole;
     }
 
-    /// <summary>The eight bytes of the number in "dir-" and sixteen small hexadecimal digits; else null.</summary>
+    /// <summary>Returns the 8-byte id in a name of "dir-" and 16 lowercase hex digits, or else null.</summary>
     private static byte[]? DirectoryOf(ReadOnlySpan<byte> journal) =>
         journal.Length == Directories.Length + 16
         && journal.StartsWith(Directories)

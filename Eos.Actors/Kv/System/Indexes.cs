@@ -6,10 +6,10 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Named indexes over what journals hold. Each journal has rows of its own, so that a directory that forgets a file
-/// does not take away what another one said of it; who reads sees one row for each key: of bytes the newest, of numbers
-/// the sum. From the entry that raises the instance to <see cref="Levels.CompactMetadata"/>, rows are written in the
-/// short form. Those in the long form stay until they change.
+/// Stores named indexes over the contents of journals. Each journal has its own rows, so a directory that removes a
+/// file does not delete another directory's row for that file. Readers see one row per key: the newest value, or the
+/// sum for numbers. Rows are written in the short encoding from the log entry that raises the format to
+/// <see cref="Levels.CompactMetadata"/>. Rows in the long encoding remain until they change.
 /// </summary>
 internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 {
@@ -19,7 +19,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
     private static readonly LongIndexForm Long = new();
     private static readonly ShortIndexForm Short = new();
 
-    /// <summary>False spares looks for long rows; it changes no outcome.</summary>
+    /// <summary>If false, lookups of long-encoded rows are skipped. This never affects results.</summary>
     private bool? _mayHaveLong;
 
     public Feeds Feeds { get; } = new(rows);
@@ -79,7 +79,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
         return new IndexRows(found.ToImmutable(), false);
     }
 
-    /// <summary>Null: the journal has no row for the key any more.</summary>
+    /// <summary>Returns the journal's row for the key after the change, or null if no row remains.</summary>
     private IndexRow? RowAfter(IndexOp change, ReadOnlySpan<byte> journal, LogIndex entry)
     {
         switch (change.Change)
@@ -118,7 +118,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
             yield return other.Current;
     }
 
-    /// <summary>One row for each key, from rows that are ordered by key.</summary>
+    /// <summary>Merges rows that are sorted by key into one row per key.</summary>
     private static IEnumerable<IndexRow> Merged(IEnumerable<IndexRow> found)
     {
         IndexRow? open = null;

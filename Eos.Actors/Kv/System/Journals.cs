@@ -6,14 +6,14 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// The events of persistent actors. An id has one writer: the fence that claimed it last, as long as its lease holds.
-/// The end of a journal never goes back, whatever is trimmed.
+/// Stores the events of persistent actors. Each persistence id has one writer: the fence that claimed it last, while
+/// its lease is valid. Trimming never lowers a journal's highest sequence number.
 /// </summary>
 internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes indexes)
 {
     private const int MaxPage = 16 << 20;
 
-    /// <summary>The row about a journal: its end, where its events begin, and who may write.</summary>
+    /// <summary>A journal's header row: its highest and first sequence numbers, and its writer's fence.</summary>
     private readonly record struct End(long Highest, long First, ulong Token, ReadOnlyMemory<byte> Lease)
     {
         public static readonly End None = new(0, 1, 0, default);
@@ -86,7 +86,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
         return Done.Instance;
     }
 
-    /// <summary>At least one event, if there is any, and then as many as fit.</summary>
+    /// <summary>Returns as many events as fit in the size limit, and at least one if any exist.</summary>
     public IAnswer Read(ReadJournal question)
     {
         var id = SystemKeys.Bytes(question.PersistenceId);
@@ -110,7 +110,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
         return new JournalEvents(events.ToImmutable(), end.Highest, false);
     }
 
-    /// <summary>Ids and the ends of their journals behind that id, in the order of their rows. Lazy.</summary>
+    /// <summary>Lazily lists the journals after the given id, in row order, with their last sequence numbers.</summary>
     public IEnumerable<(ReadOnlyMemory<byte> Id, long Highest)> Behind(string after)
     {
         var from =
@@ -120,7 +120,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
         return rows.Under(SystemKeys.Journals, from).Select(row => (row.Key[2..], End.Parse(row.Value).Highest));
     }
 
-    /// <summary>Why that fence may not write what belongs to the id; null when it may.</summary>
+    /// <summary>Returns an error if the fence may not write for the persistence id, or null if it may.</summary>
     public Refused? Refuse(ReadOnlySpan<byte> id, string name, Fence fence, TimeSpan now) =>
         Refuse(Find(id), name, fence, now);
 

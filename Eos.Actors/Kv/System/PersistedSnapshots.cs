@@ -6,15 +6,12 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Snapshots of persistent actors. One exists once all of its chunks are here; until then the older ones stay, also one
-/// of the same number, and then what it replaces goes: older ones of its number, and what was begun before it and never
-/// completed.
+/// Stores snapshots of persistent actors in chunks. Older snapshots remain until the new one has all its chunks. Then
+/// the older ones that have the same sequence number or are incomplete are deleted.
 /// </summary>
 internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
 {
-    /// <summary>
-    /// A snapshot's row: number and time as bytes of its key, how many chunks it has, and how many of them are here.
-    /// </summary>
+    /// <summary>A snapshot's header row: its key (sequence number and time) and its total and stored chunks.</summary>
     private readonly record struct Head(ReadOnlyMemory<byte> Version, int Chunks, int Here)
     {
         public long SequenceNr => Version.IsEmpty ? 0 : (long)Keys.Number(Version.Span);
@@ -98,7 +95,9 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
         );
     }
 
-    /// <summary>Looks at so many journals and no more, whatever it finds.</summary>
+    /// <summary>
+    /// Finds journals with many events after their last snapshot, scanning a bounded number per call.
+    /// </summary>
     public IAnswer FindLong(FindLongJournals question)
     {
         const int MaxPolls = 1000;
@@ -137,7 +136,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
         rows.Delete(SystemKeys.Snapshot(id, head.Version.Span));
     }
 
-    /// <summary>By number, then by time.</summary>
+    /// <summary>Returns the snapshots of a persistence id, ordered by sequence number and then by time.</summary>
     private IEnumerable<Head> All(byte[] id) =>
         rows.Under(SystemKeys.Snapshots(id)).Select(row => Head.Parse(row.Key, row.Value.Span));
 

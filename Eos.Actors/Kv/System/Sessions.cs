@@ -5,14 +5,13 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Entries that happen once. What came of each is kept for its client until the client has it, or for ten minutes of
-/// log time; then the client's floor rises above its number, and a repeat is told that nothing is known any more. A
-/// client of whom nothing is kept is forgotten another ten minutes later.
+/// Deduplicates retried log entries. Each result is kept until its client acknowledges it, or for ten minutes of log
+/// time. The client's floor then rises above that operation number, and a retry gets <c>NotKept</c>. A session without
+/// results is removed after another ten minutes.
 /// </summary>
 /// <remarks>
-/// Outcomes carry the client's AnsweredBelow, so a session is its rows: the highest of those, and the floor in its own
-/// row. A session is looked at when its review is due, not with each entry. What is in memory is read back from the
-/// rows when a client is first seen.
+/// Each result row carries the client's AnsweredBelow, so the floor is the max of those values and the one in the
+/// session row. Expiry is checked when scheduled, not on every entry. A session is loaded from its rows on first use.
 /// </remarks>
 internal sealed class Sessions(KeySpace rows)
 {
@@ -26,14 +25,14 @@ internal sealed class Sessions(KeySpace rows)
 
     private sealed class Session
     {
-        /// <summary>Numbers below that have no outcome here are over.</summary>
+        /// <summary>The floor: lower operation numbers without a stored result are never run.</summary>
         public ulong Below { get; set; }
 
-        /// <summary>When each outcome that is kept was made.</summary>
+        /// <summary>The log time at which each stored result was created, by operation number.</summary>
         public SortedDictionary<ulong, TimeSpan> Kept { get; } = [];
     }
 
-    /// <summary>Runs the entry if this is the first time it is seen.</summary>
+    /// <summary>Runs the entry unless it is a duplicate.</summary>
     public Outcome Run(Once entry, Moment at, Func<IEntry, Outcome> run)
     {
         Review(at.Now);
@@ -69,7 +68,7 @@ internal sealed class Sessions(KeySpace rows)
         return outcome;
     }
 
-    /// <summary>Looks at the sessions whose time has come.</summary>
+    /// <summary>Expires the results and sessions whose scheduled check is due.</summary>
     private void Review(TimeSpan now)
     {
         if (_review is not { } due || due > now)

@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Kv;
 
 /// <summary>
-/// Where a persistence id belongs when there is more than one group: one of 4 096 slots, by the CRC-32C of its name.
-/// The same for ever.
+/// Maps a persistence id to one of 4,096 slots by its CRC-32C, so that ids can be partitioned across Raft groups. The
+/// mapping must never change.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Slots

@@ -4,9 +4,9 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Parts of snapshots that are stored by themselves, so that what has not changed is not written again: rows by the id
-/// of a persistent actor and a key that the writer chooses. Whoever may write the events of an id may write and delete
-/// its pages; what is still needed, the writer knows.
+/// Stores snapshot pages separately, so that unchanged pages are not rewritten. A page is keyed by a persistence id and
+/// a key that the writer chooses. The writer of the id's journal may write and delete its pages, and must track which
+/// of them are still needed.
 /// </summary>
 internal sealed class SnapshotPages(KeySpace rows, Journals journals)
 {
@@ -33,7 +33,7 @@ internal sealed class SnapshotPages(KeySpace rows, Journals journals)
         return Done.Instance;
     }
 
-    /// <summary>The first of those asked for, at least one, as many as fit; what is not there has no bytes.</summary>
+    /// <summary>Returns as many of the requested pages as fit, and at least one. A missing page is empty.</summary>
     public IAnswer Read(ReadPages question)
     {
         var id = SystemKeys.Bytes(question.PersistenceId);

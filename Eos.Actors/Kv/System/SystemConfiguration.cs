@@ -5,18 +5,18 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>Keys and texts under one version, which every change moves by one.</summary>
+/// <summary>Stores the configuration as string keys and values, with a version that each change increments.</summary>
 internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
 {
-    /// <summary>The key under which the format of the instance stands.</summary>
+    /// <summary>The configuration key of the instance's storage format.</summary>
     public const string FormatKey = "roster.format";
 
-    /// <summary>What a row takes in a message beside its texts.</summary>
+    /// <summary>The overhead of a row in a message, in bytes.</summary>
     private const int RowBytes = 8;
 
     private static readonly byte[] FormatRow = SystemKeys.Setting(SystemKeys.Bytes(FormatKey));
 
-    /// <summary>The format that all nodes know; 0 until one has said it.</summary>
+    /// <summary>The storage format that all nodes support, or 0 until a node has set it.</summary>
     public int Format =>
         rows.Get(FormatRow) is { } row && int.TryParse(row.Span, CultureInfo.InvariantCulture, out var format)
             ? format

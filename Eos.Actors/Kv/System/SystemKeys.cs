@@ -38,7 +38,7 @@ internal static class SystemKeys
     public static byte[] Review(TimeSpan at, Guid client) =>
         [(byte)'x', .. Time(at), .. client.ToByteArray(bigEndian: true)];
 
-    /// <summary>The end of a journal; what follows the first byte is the id behind its slot.</summary>
+    /// <summary>Builds the key of a journal's header row: <c>j</c>, the slot and the id.</summary>
     public static byte[] Journal(ReadOnlySpan<byte> id)
     {
         var key = new byte[3 + id.Length];
@@ -48,7 +48,7 @@ internal static class SystemKeys
         return key;
     }
 
-    /// <summary>Everything of one kind about an id; the key has room for further parts behind it.</summary>
+    /// <summary>Builds the key prefix for one kind of an id's rows, with <c>room</c> spare bytes at the end.</summary>
     public static byte[] OfId(char kind, ReadOnlySpan<byte> id, int room = 0)
     {
         var key = new byte[7 + id.Length + room];
@@ -89,7 +89,7 @@ internal static class SystemKeys
         return row;
     }
 
-    /// <summary>Ordered as times of both signs are.</summary>
+    /// <summary>Encodes a signed time so that byte order matches numeric order.</summary>
     public static byte[] Time(long value) => Keys.Number((ulong)value ^ 1UL << 63);
 
     public static byte[] Time(TimeSpan value) => Time(value.Ticks);

@@ -5,18 +5,17 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>When an entry happens: its index, which is the token of what it grants, and its log time.</summary>
+/// <summary>A log entry's index, which is also the token of any lease it grants, and its log time.</summary>
 internal readonly record struct Moment(LogIndex Index, TimeSpan Now);
 
 /// <summary>
-/// Who may do what until when, in log time. A lease is over by its row and the time alone: nothing sweeps, and the row
-/// of a lease that is over stays until the next holder overwrites it. A lease that was granted, to whomever, never has
-/// a token twice.
+/// Manages leases in log time. Expiry depends only on a lease's row and the time: there is no cleanup, and an expired
+/// row remains until the next holder overwrites it. A token is never granted twice.
 /// </summary>
 internal sealed class SystemLeases(KeySpace rows)
 {
     /// <summary>
-    /// A lease's row. A bound one has the lease and token of its session, and the time of that lease is its own.
+    /// A lease row. A bound lease stores its session's name and token, and expires with that session.
     /// </summary>
     private readonly record struct Held(
         ulong Token,
@@ -79,7 +78,7 @@ internal sealed class SystemLeases(KeySpace rows)
         return new Refused(Errno.Stale, Stale(new Fence(entry.Name, entry.Token), at.Now));
     }
 
-    /// <summary>The same holder under the same session keeps its token.</summary>
+    /// <summary>Acquires a lease bound to a session. The same holder in the same session keeps its token.</summary>
     public IAnswer Bind(AcquireBound entry, Moment at)
     {
         var name = SystemKeys.Bytes(entry.Name);
@@ -124,11 +123,11 @@ internal sealed class SystemLeases(KeySpace rows)
             now
         );
 
-    /// <summary>Whether a fence may still write at this log time.</summary>
+    /// <summary>Checks whether the lease is valid with this token at the given log time.</summary>
     public bool Holds(ReadOnlySpan<byte> lease, ulong token, TimeSpan now) =>
         Current(lease, now) is { } held && held.Token == token;
 
-    /// <summary>Why a fence may not write.</summary>
+    /// <summary>Returns the error text that explains why a fence may not write.</summary>
     public string Stale(Fence fence, TimeSpan now) =>
         Find(SystemKeys.Bytes(fence.Lease)) switch
         {
@@ -160,7 +159,7 @@ internal sealed class SystemLeases(KeySpace rows)
     }
 
     /// <summary>
-    /// Never shortens: renewals may be applied in another order than they were sent, and the holder counts on each.
+    /// Extends a lease but never shortens it: renewals may be applied out of order, and the holder relies on each one.
     /// </summary>
     private LeaseGranted Extend(string text, byte[] name, Held held, TimeSpan until) =>
         until > held.Until
@@ -175,7 +174,7 @@ internal sealed class SystemLeases(KeySpace rows)
     private Held? Current(ReadOnlySpan<byte> name, TimeSpan now) =>
         Find(name) is { } held && End(held) > now ? held : null;
 
-    /// <summary>Zero for one whose session is gone.</summary>
+    /// <summary>Returns the lease's expiry time, or zero if the session that it is bound to is gone.</summary>
     private TimeSpan End(Held held)
     {
         if (!held.Bound)

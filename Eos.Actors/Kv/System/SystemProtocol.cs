@@ -24,85 +24,83 @@ public static class SystemProtocol
         public static readonly Done Instance = new();
     }
 
-    // client sessions: a repeated entry is answered as the first time
+    // Client sessions: a retried entry gets its original response.
 
     /// <summary>
-    /// An entry that happens once however often it is sent. The caller has the answers to all its numbers below
-    /// <paramref name="AnsweredBelow"/>; those are forgotten.
+    /// Wraps an entry so that it is applied once, however often it is sent. The caller has received the responses for
+    /// all operation numbers below <paramref name="AnsweredBelow"/>, so those are discarded.
     /// </summary>
     public sealed record Once(OpId Op, ulong AnsweredBelow, IEntry Entry) : IEntry;
 
     /// <summary>
-    /// It was asked for before, and what came of it is not kept: it was too much, or too long ago, or its caller said
-    /// to have seen it. Nothing happened now.
+    /// Indicates that the entry is a retry and was not applied. The original result is no longer stored, because it was
+    /// too large, has expired or was acknowledged.
     /// </summary>
     public sealed record NotKept : IAnswer
     {
         public static readonly NotKept Instance = new();
     }
 
-    // leases
+    // Leases.
 
     /// <summary>
-    /// Concerns a lease: its answer never waits for the state's file, since nodes live by their leases.
+    /// Marks a lease entry. Its response never waits for the state file, because nodes depend on timely renewals.
     /// </summary>
     public interface ILeaseEntry : IEntry;
 
     /// <summary>
-    /// Takes a lease, or renews it when this holder has it (the token stays). Refused (EBUSY) while another holds it.
+    /// Acquires a lease, or renews it with the same token for its current holder. The response is
+    /// <see cref="LeaseHeld"/> if the lease has another holder.
     /// </summary>
     public sealed record AcquireLease(string Name, string Holder, TimeSpan Duration) : ILeaseEntry;
 
     /// <summary>
-    /// As <see cref="AcquireLease"/>, for a lease that goes with its holder's session: a holder whose session is over
-    /// has lost it, and nobody takes it without a session (ESTALE). So its holder must not act while its session does
-    /// not hold.
+    /// Acquires a lease like <see cref="AcquireLease"/>, but the holder loses it when its session expires, and so must
+    /// not act without a valid session. Fails with ESTALE if the holder has no session.
     /// </summary>
-    /// <param name="Sessions">How the names of sessions begin; the holder follows.</param>
+    /// <param name="Sessions">The prefix that, followed by the holder, forms a session's name.</param>
     public sealed record AcquireRole(string Name, string Holder, TimeSpan Duration, string Sessions) : ILeaseEntry;
 
-    /// <summary>Renews by token; refused (ESTALE) when the lease is over or somebody else's.</summary>
+    /// <summary>Renews a lease by token. Fails with ESTALE if it has expired or has another holder.</summary>
     public sealed record RenewLease(string Name, ulong Token, TimeSpan Duration) : ILeaseEntry;
 
-    /// <summary>
-    /// Takes a lease that lasts as long as another one: the shard leases of a node live and end with its node session.
-    /// </summary>
+    /// <summary>Acquires a lease that expires with another one, as shard leases do with a node's session.</summary>
     public sealed record AcquireBound(string Name, string Holder, Fence Session) : ILeaseEntry;
 
-    /// <summary>Gives a lease back, timed or bound. Not holding it is no error.</summary>
+    /// <summary>Releases a timed or bound lease. Succeeds even if the lease is not held.</summary>
     public sealed record ReleaseLease(string Name, ulong Token) : ILeaseEntry;
 
     public sealed record LeaseGranted(string Name, ulong Token, TimeSpan Until) : IAnswer;
 
     /// <summary>
-    /// Why <see cref="AcquireLease"/>, <see cref="AcquireRole"/> or <see cref="AcquireBound"/> was refused: who has it
-    /// and for how long still.
+    /// Rejects <see cref="AcquireLease"/>, <see cref="AcquireRole"/> or <see cref="AcquireBound"/>, and gives the
+    /// current holder and the remaining time.
     /// </summary>
     public sealed record LeaseHeld(string Name, string Holder, ulong Token, TimeSpan Remaining) : IAnswer;
 
     public sealed record LookAtLeases(string Prefix) : IQuestion;
 
-    /// <param name="Remaining">Zero or less: it is over, although no entry has ended it yet.</param>
+    /// <param name="Remaining">Zero or less if the lease has expired but its row still exists.</param>
     public sealed record LeaseRow(string Name, string Holder, ulong Token, TimeSpan Remaining);
 
     public sealed record Leases(ImmutableArray<LeaseRow> Rows, TimeSpan LogTime) : IAnswer;
 
-    /// <summary>Who may write: the holder of that lease under that token, as long as it holds in log time.</summary>
+    /// <summary>Identifies a writer by a lease and its token. Valid until the lease expires in log time.</summary>
     public readonly record struct Fence(string Lease, ulong Token);
 
-    // journals
+    // Journals.
 
     /// <summary>
-    /// Makes this fence the only writer of the id from here on, and tells its highest sequence number. First thing of
-    /// every recovery.
+    /// Makes the fence the only writer of the persistence id, and returns the highest sequence number. Every recovery
+    /// starts with this entry.
     /// </summary>
     public sealed record ClaimJournal(string PersistenceId, Fence Fence) : IEntry;
 
     public sealed record Claimed(long HighestSequenceNr) : IAnswer;
 
     /// <summary>
-    /// Stores events if the fence is current, has claimed the id, and the id ends at
-    /// <paramref name="ExpectedSequenceNr"/>; else refused (ESTALE) with nothing changed.
+    /// Appends events if the fence is valid and has claimed the journal, and the journal ends at
+    /// <paramref name="ExpectedSequenceNr"/>. Otherwise fails with ESTALE and changes nothing.
     /// </summary>
     public sealed record AppendJournal(
         string PersistenceId,
@@ -112,19 +110,19 @@ public static class SystemProtocol
         ImmutableArray<IndexOp> Index
     ) : IEntry;
 
-    /// <summary>Deletes events up to a number; the highest number ever used stays known.</summary>
+    /// <summary>Deletes events up to a sequence number. The highest sequence number is preserved.</summary>
     public sealed record TrimJournal(string PersistenceId, Fence Fence, long ToSequenceNr) : IEntry;
 
     public sealed record ReadJournal(string PersistenceId, long From, long To, int MaxBytes) : IQuestion;
 
-    /// <param name="More">There are further events below <see cref="ReadJournal.To"/>.</param>
+    /// <param name="More">Whether more events follow, up to <see cref="ReadJournal.To"/>.</param>
     public sealed record JournalEvents(ImmutableArray<JournalEvent> Events, long HighestSequenceNr, bool More)
         : IAnswer;
 
     public readonly record struct JournalEvent(long SequenceNr, ReadOnlyMemory<byte> Bytes);
 
     /// <summary>
-    /// Sets or deletes (null) a row of a named index, or adds a number to it, together with the events that mean it.
+    /// Sets, deletes or adds a number to a row of a named index, atomically with the events that cause the change.
     /// </summary>
     public sealed record IndexOp(
         string Index,
@@ -141,15 +139,15 @@ public static class SystemProtocol
         Add = 2,
     }
 
-    /// <summary>Rows of an index whose keys begin with a prefix, after a key.</summary>
+    /// <summary>Requests the index rows whose keys have a prefix, starting after a given key.</summary>
     public sealed record ScanIndex(string Index, ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> After, int MaxRows)
         : IQuestion;
 
     public sealed record IndexRows(ImmutableArray<KvRow> Rows, bool More) : IAnswer;
 
-    // snapshots of persistent actors, in chunks
+    // Snapshots of persistent actors, stored in chunks.
 
-    /// <summary>Stores one chunk; the snapshot exists once all of its chunks do.</summary>
+    /// <summary>Stores one chunk of a snapshot. The snapshot becomes visible when all its chunks are stored.</summary>
     public sealed record PutSnapshot(
         string PersistenceId,
         Fence Fence,
@@ -160,7 +158,7 @@ public static class SystemProtocol
         ReadOnlyMemory<byte> Bytes
     ) : IEntry;
 
-    /// <summary>Deletes the snapshots whose number and time lie within.</summary>
+    /// <summary>Deletes the snapshots whose sequence number and timestamp are in the given ranges.</summary>
     public sealed record DropSnapshots(
         string PersistenceId,
         Fence Fence,
@@ -170,7 +168,7 @@ public static class SystemProtocol
         long MaxTimestamp
     ) : IEntry;
 
-    /// <summary>The newest complete snapshot within, and how many chunks it has.</summary>
+    /// <summary>Finds the newest complete snapshot in the given ranges.</summary>
     public sealed record FindSnapshot(
         string PersistenceId,
         long MinSequenceNr,
@@ -179,57 +177,55 @@ public static class SystemProtocol
         long MaxTimestamp
     ) : IQuestion;
 
-    /// <param name="Chunks">0: there is none.</param>
+    /// <param name="Chunks">The number of chunks, or 0 if no snapshot was found.</param>
     public sealed record SnapshotFound(long SequenceNr, long Timestamp, int Chunks) : IAnswer;
 
     public sealed record ReadSnapshot(string PersistenceId, long SequenceNr, int Chunk) : IQuestion;
 
-    /// <param name="Bytes">Null when it was deleted meanwhile.</param>
+    /// <param name="Bytes">The chunk, or null if the snapshot has been deleted.</param>
     public sealed record SnapshotBytes(ReadOnlyMemory<byte>? Bytes) : IAnswer;
 
     /// <summary>
-    /// Ids with that beginning whose journals have at least so many events after the last snapshot, behind that id, in
-    /// an order that stays as it is.
+    /// Lists, in a stable order, the persistence ids with a prefix whose journals have at least <c>MinEvents</c> events
+    /// after their last snapshot.
     /// </summary>
-    /// <param name="After">Empty: from the first on.</param>
+    /// <param name="After">The id after which to continue, or empty to start at the first.</param>
     public sealed record FindLongJournals(string Prefix, string After, long MinEvents) : IQuestion;
 
-    /// <param name="Next">Behind which id to look for more; empty: that was all.</param>
+    /// <param name="Next">The id after which to continue the scan, or empty if the scan is complete.</param>
     public sealed record LongJournalsFound(ImmutableArray<string> Ids, string Next) : IAnswer;
 
-    // pages: parts of snapshots that are stored by themselves
+    // Pages: parts of snapshots that are stored separately.
 
-    /// <param name="Bytes">Empty: there is none of that key.</param>
+    /// <param name="Bytes">The page's content, or empty if no page has this key.</param>
     public readonly record struct PageRow(ulong Key, ReadOnlyMemory<byte> Bytes);
 
-    /// <summary>Stores pages of an id, in place of those that have the same keys.</summary>
+    /// <summary>Stores pages for a persistence id, replacing any pages with the same keys.</summary>
     public sealed record PutPages(string PersistenceId, Fence Fence, ImmutableArray<PageRow> Pages) : IEntry;
 
-    /// <summary>Deletes pages; those that are not there are no error.</summary>
+    /// <summary>Deletes pages. Missing pages are ignored.</summary>
     public sealed record DropPages(string PersistenceId, Fence Fence, ImmutableArray<ulong> Keys) : IEntry;
 
     public sealed record ReadPages(string PersistenceId, ImmutableArray<ulong> Keys) : IQuestion;
 
-    /// <summary>
-    /// The first ones of those that were asked for, in that order, as many as fit: whoever wants the rest asks again.
-    /// </summary>
+    /// <summary>Holds as many of the requested pages as fit, in order. The rest must be requested again.</summary>
     public sealed record PagesRead(ImmutableArray<PageRow> Pages) : IAnswer;
 
-    /// <summary>Which pages an id has, from a key on.</summary>
+    /// <summary>Lists the page keys of a persistence id, starting at a given key.</summary>
     public sealed record ListPages(string PersistenceId, ulong From) : IQuestion;
 
     public sealed record PageKeys(ImmutableArray<ulong> Keys, bool More) : IAnswer;
 
-    // counters, configuration, the tree of directories
+    // Counters and configuration.
 
-    /// <summary>Takes that many numbers; they are nobody else's for ever.</summary>
+    /// <summary>Allocates a range of numbers from a counter. They are never allocated again.</summary>
     public sealed record TakeNumbers(string Counter, ulong Count) : IEntry;
 
     public sealed record NumbersTaken(ulong First, ulong Count) : IAnswer;
 
     /// <summary>
-    /// Sets (null: deletes) keys of the configuration together, if it still has that version; null asks for none in
-    /// particular. A fence, if given, must be current.
+    /// Atomically sets configuration keys; a null value deletes its key. If <c>IfVersion</c> is given, it must equal
+    /// the current version. If a fence is given, it must be valid.
     /// </summary>
     public sealed record SetConfiguration(
         ulong? IfVersion,
@@ -239,20 +235,20 @@ public static class SystemProtocol
 
     public sealed record ConfigurationSet(ulong Version) : IAnswer;
 
-    /// <summary>Everything below a prefix, if the version is another than that.</summary>
+    /// <summary>Reads all keys with a prefix, unless the configuration still has the given version.</summary>
     public sealed record ReadConfiguration(string Prefix, ulong? UnlessVersion) : IQuestion
     {
-        /// <summary>One page of about this size. 0: everything, which the client reads in pages.</summary>
+        /// <summary>The approximate page size in bytes, or 0 to have the client fetch all pages.</summary>
         internal int MaxBytes { get; init; }
 
-        /// <summary>The <see cref="ConfigurationRead.Last"/> of the page before.</summary>
+        /// <summary>The <see cref="ConfigurationRead.Last"/> of the previous page.</summary>
         internal string After { get; init; } = "";
     }
 
-    /// <param name="Values">Null: the version has not changed.</param>
+    /// <param name="Values">The keys and values, or null if the version has not changed.</param>
     public sealed record ConfigurationRead(ulong Version, ImmutableSortedDictionary<string, string>? Values) : IAnswer
     {
-        /// <summary>The last key of a page, in the order of rows; empty: no page follows.</summary>
+        /// <summary>The last key of this page in row order, or empty if no page follows.</summary>
         internal string Last { get; init; } = "";
 
         internal bool More => Last.Length > 0;

@@ -3,7 +3,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>What entries and questions of Eos itself see: the system's key space, by concern.</summary>
+/// <summary>Dispatches Eos's internal entries and queries to the components of the system key space.</summary>
 internal sealed class SystemSpace
 {
     private readonly Sessions _sessions;
@@ -27,7 +27,7 @@ internal sealed class SystemSpace
         _counters = new Counters(rows);
     }
 
-    /// <summary>The format of the instance; 0 until a node has set it.</summary>
+    /// <summary>The instance's storage format, or 0 until a node has set it.</summary>
     public int Format => _configuration.Format;
 
     public Outcome Once(Once entry, Moment at, Func<IEntry, Outcome> run) => _sessions.Run(entry, at, run);

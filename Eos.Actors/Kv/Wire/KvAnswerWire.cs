@@ -5,7 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>The fields of every answer.</summary>
+/// <summary>Defines the wire format of the metadata store's responses.</summary>
 internal static class KvAnswerWire
 {
     public static readonly Manifest Replies = Manifest.Create<Replies>(

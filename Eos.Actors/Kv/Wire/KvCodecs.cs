@@ -5,7 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>The shapes of the values within entries, questions and answers.</summary>
+/// <summary>Defines the codecs for values nested in entries, queries and responses.</summary>
 internal static class KvCodecs
 {
     public static readonly Shape<Fence> Fence = new(
@@ -65,7 +65,7 @@ internal static class KvCodecs
         r => new JournalEvent(r.Int(1), r.Bytes(2))
     );
 
-    /// <summary>A change of the configuration: the flag says that the key goes.</summary>
+    /// <summary>The codec of a configuration change. The flag marks a deleted key.</summary>
     public static readonly Shape<KeyValuePair<string, string?>> Setting = new(
         "kv-setting",
         (v, w) =>
@@ -77,7 +77,7 @@ internal static class KvCodecs
         r => KeyValuePair.Create(r.Text(1), r.Text(2) is var value && r.Flag(3) ? null : value)
     );
 
-    /// <summary>Requests as two fields: how many words each has, and all words.</summary>
+    /// <summary>Writes requests as two fields: the argument count of each request, and all arguments.</summary>
     public static void Requests(this FieldWriter w, int counts, int args, ImmutableArray<Request> requests)
     {
         var sizes = new ulong[requests.Length];
@@ -107,7 +107,7 @@ internal static class KvCodecs
         return ImmutableCollectionsMarshal.AsImmutableArray(requests);
     }
 
-    /// <summary>Pages as two fields: all keys, and all bytes.</summary>
+    /// <summary>Writes pages as two fields: all keys, and all contents.</summary>
     public static void Pages(this FieldWriter w, int keys, int bytes, ImmutableArray<PageRow> pages)
     {
         w.UInts(keys, [.. pages.Select(p => p.Key)]);

@@ -5,7 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>The fields of every entry.</summary>
+/// <summary>Defines the wire format of the metadata store's log entries.</summary>
 internal static class KvEntryWire
 {
     public static readonly Manifest UserCommands = Manifest.Create<UserCommands>(
@@ -217,8 +217,8 @@ internal static class KvEntryWire
     );
 
     /// <summary>
-    /// At least as many bytes as the entry needs, where most of them are foreseen: such an entry is written once and
-    /// not copied.
+    /// Estimates an entry's encoded size. For entries that can be large, the estimate is an upper bound, so that they
+    /// are written without growing the buffer.
     /// </summary>
     public static int Room(IEntry entry) =>
         entry switch

@@ -4,7 +4,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
-/// <summary>The fields of every question.</summary>
+/// <summary>Defines the wire format of the metadata store's queries.</summary>
 internal static class KvQuestionWire
 {
     public static readonly Manifest UserReads = Manifest.Create<UserReads>(

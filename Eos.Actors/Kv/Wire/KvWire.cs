@@ -6,9 +6,9 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// The bytes of entries, questions and answers: a number that says the kind, then its fields. Entries stand in logs and
-/// answers in the rows of <see cref="Once"/>, so numbers and fields are for ever: kinds are added, never changed or
-/// used again. A field that an older member would skip must be a new kind, or members would differ.
+/// Encodes entries, queries and responses as a kind number followed by fields. Entries are stored in logs, and
+/// responses in the rows of <see cref="Once"/>, so kinds may be added but never changed or reused. A new field that an
+/// older member would skip requires a new kind, or the members would diverge.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvWire
@@ -76,21 +76,21 @@ public static class KvWire
         ]
     );
 
-    /// <summary>An entry within another message; an absent one asks for nothing.</summary>
+    /// <summary>The codec of an entry nested in another message. A missing entry decodes as a no-op.</summary>
     public static readonly Shape<IEntry> Entry = new(
         "kv-entry",
         (v, w) => w.Bytes(1, Encode(v).Span),
         r => r.Bytes(1) is { IsEmpty: false } bytes ? DecodeEntry(bytes) : new UserCommands([])
     );
 
-    /// <summary>A question within another message; an absent one asks nothing.</summary>
+    /// <summary>The codec of a query nested in another message. A missing query decodes as an empty one.</summary>
     public static readonly Shape<IQuestion> Question = new(
         "kv-question",
         (v, w) => w.Bytes(1, Encode(v).Span),
         r => r.Bytes(1) is { IsEmpty: false } bytes ? DecodeQuestion(bytes) : new UserReads([])
     );
 
-    /// <summary>An answer within another message.</summary>
+    /// <summary>The codec of a response nested in another message.</summary>
     public static readonly Shape<IAnswer> Answer = new(
         "kv-answer",
         (v, w) => w.Bytes(1, Encode(v).Span),
@@ -106,8 +106,8 @@ public static class KvWire
 
     public static ReadOnlyMemory<byte> Encode(IAnswer answer) => Answers.Encode(answer, 128);
 
-    /// <summary>Reads an entry; the bytes are shared with it. A kind that this release does not know is an
-    /// <see cref="UnknownKindException"/>: whoever skipped it would differ from the others for ever.</summary>
+    /// <summary>Decodes an entry, which shares the given bytes.</summary>
+    /// <exception cref="UnknownKindException">The kind is unknown. Skipping it would make members diverge.</exception>
     public static IEntry DecodeEntry(ReadOnlyMemory<byte> bytes) => Entries.Decode(bytes);
 
     public static IQuestion DecodeQuestion(ReadOnlyMemory<byte> bytes) => Questions.Decode(bytes);

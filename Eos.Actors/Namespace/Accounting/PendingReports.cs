@@ -5,27 +5,25 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What a directory that is awake has in hand between events: reports to store and its own that is under way. Lost with
-/// a crash, and that is no harm.
+/// Holds an active directory's in-memory reporting state: the child reports to store, and its own report in flight.
+/// Losing this state in a crash is harmless.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PendingReports
 {
     public static readonly PendingReports None = new();
 
-    /// <summary>The newest of each child, not stored yet.</summary>
+    /// <summary>The newest report of each child that is not stored yet.</summary>
     public ImmutableDictionary<DirectoryId, ChildReport> Inbox { get; init; } =
         ImmutableDictionary<DirectoryId, ChildReport>.Empty;
 
-    /// <summary>Which parent has stored which version.</summary>
+    /// <summary>The latest version that a parent has acknowledged, and that parent.</summary>
     public (DirectoryId Parent, ulong Version)? Kept { get; init; }
 
-    /// <summary>
-    /// The report that was sent and not answered: its version, when, and how often one was sent in vain.
-    /// </summary>
+    /// <summary>The unacknowledged report: its version, its send time and the number of attempts.</summary>
     public (ulong Version, Instant At, int Tries)? Sent { get; init; }
 
-    /// <summary>When something was last stored or reported.</summary>
+    /// <summary>When the directory last stored or sent a report.</summary>
     public Instant LastActivity { get; init; } = Instant.Epoch;
 
     public PendingReports WithoutInbox() => this with { Inbox = Inbox.Clear() };

@@ -4,7 +4,7 @@ using Eos.Api;
 
 namespace Eos.Namespace;
 
-/// <summary>Whose files a limit is about. Append only.</summary>
+/// <summary>Specifies whether a limit applies to a user or a group. Only append new values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum QuotaKind
 {
@@ -12,7 +12,7 @@ public enum QuotaKind
     Group = 2,
 }
 
-/// <summary>A user or a group. <see cref="Project"/> stands for all files of the node, whoever owns them.</summary>
+/// <summary>A user or group with a quota. <see cref="Project"/> covers the files of all owners.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparable<QuotaSubject>
 {
@@ -24,20 +24,20 @@ public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparabl
     public int CompareTo(QuotaSubject other) =>
         Kind != other.Kind ? Kind.CompareTo(other.Kind) : Id.CompareTo(other.Id);
 
-    /// <summary>`uid=3` or `gid=4`.</summary>
+    /// <summary>Formats the subject as <c>uid=3</c> or <c>gid=4</c>.</summary>
     public override string ToString() =>
         FormattableString.Invariant($"{(Kind == QuotaKind.User ? "uid" : "gid")}={Id}");
 }
 
-/// <summary>Bytes on disks, and files; 0: no limit of that kind.</summary>
+/// <summary>The max physical bytes and the max number of files. Zero means unlimited.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaLimit(ulong Volume, ulong Inodes);
 
-/// <summary>What is added to the sums of somebody's files until they are counted again.</summary>
+/// <summary>An adjustment that is added to a subject's usage until the next recount.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct QuotaCorrection(long Files, long Logical, long Physical);
 
-/// <summary>What a quota node has stored: limits and corrections.</summary>
+/// <summary>Holds the limits and usage corrections of a quota node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QuotaNode
 {
@@ -49,7 +49,7 @@ public sealed record QuotaNode
     public ImmutableSortedDictionary<QuotaSubject, QuotaCorrection> Corrections { get; init; } =
         ImmutableSortedDictionary<QuotaSubject, QuotaCorrection>.Empty;
 
-    /// <summary>With the limit of somebody; both 0: none.</summary>
+    /// <summary>Sets a subject's limits, or removes them if both are 0.</summary>
     public QuotaNode WithLimit(QuotaSubject subject, QuotaLimit limit) =>
         this with
         {
@@ -64,7 +64,7 @@ public sealed record QuotaNode
 
     public QuotaNode WithoutCorrections() => this with { Corrections = Corrections.Clear() };
 
-    /// <summary>What somebody has, of a table of sums, corrected; never negative. O(owners).</summary>
+    /// <summary>Returns a subject's corrected usage from the tables, never below zero. O(owners).</summary>
     public Usage UsageOf(QuotaSubject subject, params ReadOnlySpan<ImmutableArray<OwnerUsage>> tables)
     {
         var sum = default(Usage);

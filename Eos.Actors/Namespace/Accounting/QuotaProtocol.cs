@@ -7,20 +7,20 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Quota nodes. A directory becomes one with its first limit, and accounts from then on what lies below it up to deeper
-/// nodes. The gateway asks the deepest node above a file before it lets it be opened for writing (
-/// <see cref="AskQuota"/>).
+/// Defines the messages of quota nodes. A directory becomes a quota node with its first limit, and then accounts for
+/// its subtree, excluding nested quota nodes. Before it opens a file for writing, the gateway sends
+/// <see cref="AskQuota"/> to the nearest quota node above the file.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuotaProtocol
 {
-    // commands
+    // Commands.
 
     /// <summary>
-    /// Sets limits of a user or group; null: as it is. 0 takes one away. The first limit makes the directory a quota
-    /// node.
+    /// Sets the limits of a user or group. Null leaves a limit unchanged, and 0 removes it. The first limit makes the
+    /// directory a quota node.
     /// </summary>
-    /// <param name="OnlyThere">One of the limits that are named must be there (EINVAL): for taking them away.</param>
+    /// <param name="OnlyThere">Whether to fail with EINVAL if none of the limits exists, as for removal.</param>
     public sealed record SetQuota(
         DirectoryId Directory,
         Call Call,
@@ -30,15 +30,15 @@ public static class QuotaProtocol
         bool OnlyThere
     ) : IWholeCommand
     {
-        /// <summary>Also sets <see cref="QuotaRules.EnforceKey"/>.</summary>
+        /// <summary>Whether to also set <see cref="QuotaRules.EnforceKey"/>.</summary>
         internal bool Enforces { get; init; }
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => QuotaRules.SetQuota(directory, this, facts);
     }
 
     /// <summary>
-    /// The directory is no quota node any more: its limits go, and what it has counts for the next node above.
-    /// Administrators only.
+    /// Turns a quota node back into a plain directory. Its limits are removed, and its usage counts toward the next
+    /// quota node above. Administrators only.
     /// </summary>
     public sealed record EndQuotaNode(DirectoryId Directory, Call Call) : IWholeCommand
     {
@@ -46,7 +46,7 @@ public static class QuotaProtocol
             QuotaRules.EndQuotaNode(directory, this, facts);
     }
 
-    /// <summary>Lets somebody's usage be this until it is counted again; null: as it is. Root only.</summary>
+    /// <summary>Overrides a subject's usage until the next recount. Null leaves a value unchanged. Root only.</summary>
     public sealed record CorrectQuota(
         DirectoryId Directory,
         Call Call,
@@ -60,30 +60,31 @@ public static class QuotaProtocol
             QuotaRules.CorrectQuota(directory, this, facts);
     }
 
-    /// <summary>Forgets all corrections. Root only.</summary>
+    /// <summary>Discards all usage corrections. Root only.</summary>
     public sealed record RecountQuota(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             QuotaRules.RecountQuota(directory, this, facts);
     }
 
-    /// <summary>Counts the directory's own entries again, and tells the parent again. Root only.</summary>
+    /// <summary>Recounts the directory's own entries and reports to the parent again. Root only.</summary>
     public sealed record RecountTotals(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             QuotaRules.RecountTotals(directory, this, facts);
     }
 
-    // queries
+    // Queries.
 
     /// <summary>
-    /// May somebody write so many bytes (on disks) and files more below this node? Answered <see cref="QuotaSaid"/>.
+    /// Checks whether an owner may add these physical bytes and files under this quota node. The reply is
+    /// <see cref="QuotaSaid"/>.
     /// </summary>
-    /// <param name="Share">What is counted already and goes when this is written: see <see cref="AskShare"/>.</param>
+    /// <param name="Share">The counted usage that this write replaces (<see cref="AskShare"/>).</param>
     public sealed record AskQuota(DirectoryId Directory, OpId Op, Owner Owner, ulong Volume, ulong Inodes, Usage Share)
         : IQuery
     {
-        /// <summary>Who has no limit may write: only the node enforces quota, not the space.</summary>
+        /// <summary>Whether owners without a limit may write, as when quota is off for the space.</summary>
         internal bool AllowsUnlimited { get; init; }
 
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
@@ -92,10 +93,10 @@ public static class QuotaProtocol
     }
 
     /// <summary>
-    /// What is counted already of a file that is to be written: what <paramref name="By"/> stored under this name when
-    /// it was asked before, and an upload that the new one takes the place of. Answered <see cref="ShareSaid"/>.
+    /// Requests the usage already counted for a file to be written: what an earlier attempt of <paramref name="By"/>
+    /// stored, and any upload that the new one replaces. The reply is <see cref="ShareSaid"/>.
     /// </summary>
-    /// <param name="Replaces">What stands there under that name goes.</param>
+    /// <param name="Replaces">Whether the write replaces the existing file of that name.</param>
     public sealed record AskShare(DirectoryId Directory, OpId Op, string Name, Owner Owner, OpId By, bool Replaces)
         : IQuery
     {
@@ -104,7 +105,7 @@ public static class QuotaProtocol
         IReply IQuery.Answer(DirectoryState directory) => QuotaRules.AskShare(directory, this);
     }
 
-    /// <summary>Answered <see cref="QuotaRead"/>.</summary>
+    /// <summary>Reads the limits and usage of a quota node. The reply is <see cref="QuotaRead"/>.</summary>
     public sealed record ReadQuota(DirectoryId Directory, OpId Op) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
@@ -113,15 +114,15 @@ public static class QuotaProtocol
             new QuotaRead(Directory, Op, directory.Self!, directory.Quota, directory.Tree.Usage);
     }
 
-    // replies
+    // Replies.
 
-    /// <param name="Refusal">Why not; empty: it may.</param>
-    /// <param name="Left">Bytes on disks that the limits leave; null: there is no limit of volume.</param>
+    /// <param name="Refusal">The reason for denying the write, or empty if it is allowed.</param>
+    /// <param name="Left">The physical bytes still available, or null if there is no volume limit.</param>
     public sealed record QuotaSaid(DirectoryId Directory, OpId Op, string Refusal, ulong? Left) : IReply;
 
     public sealed record ShareSaid(DirectoryId Directory, OpId Op, Usage Share) : IReply;
 
-    /// <param name="Usage">By owner, what lies below up to deeper nodes.</param>
+    /// <param name="Usage">The subtree's usage by owner, excluding nested quota nodes.</param>
     public sealed record QuotaRead(
         DirectoryId Directory,
         OpId Op,
@@ -130,9 +131,9 @@ public static class QuotaProtocol
         ImmutableArray<OwnerUsage> Usage
     ) : IReply;
 
-    // events
+    // Events.
 
-    /// <summary>These are the limits of somebody from now on; both 0: none.</summary>
+    /// <summary>Records a subject's new limits. If both are 0, the limits are removed.</summary>
     public sealed record QuotaLimited(Stamp Stamp, QuotaSubject Subject, QuotaLimit Limit) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -170,7 +171,7 @@ public static class QuotaProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    /// <summary>What the directory's own files and opens take, counted again.</summary>
+    /// <summary>Records the recounted usage of the directory's own files and opens.</summary>
     public sealed record TotalsRecounted(Stamp Stamp, DirectoryCounts Counts, ImmutableArray<OwnerUsage> Own)
         : IDoneEvent
     {

@@ -8,15 +8,15 @@ using static Eos.Namespace.QuotaProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What a quota node allows, and who may change it. As in EOS (mgm/quota), its odd comparisons included.
+/// Enforces quota limits and authorizes changes to them. Matches EOS (mgm/quota), including its off-by-one comparisons.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuotaRules
 {
-    /// <summary>Who has more than this part of a limit is warned.</summary>
+    /// <summary>The fraction of a limit above which the status is "warning".</summary>
     private const double Warning = 0.95;
 
-    /// <summary>On a quota node: its limits hold even while quota is off for the space. It is not inherited.</summary>
+    /// <summary>The attribute that enforces a quota node even if the space has quota off. Not inherited.</summary>
     internal const string EnforceKey = "sys.quota.enforce";
 
     public static Decision SetQuota(DirectoryState s, SetQuota c, Facts facts)
@@ -38,7 +38,7 @@ public static class QuotaRules
             : limited;
     }
 
-    /// <summary>Who may end a quota node, or remove its directory.</summary>
+    /// <summary>Checks whether the caller may remove a quota node or its directory.</summary>
     public static bool MayEnd(Caller caller) => caller.IsRoot || caller.IsAdmin;
 
     public static Decision EndQuotaNode(DirectoryState s, EndQuotaNode c, Facts facts)
@@ -104,7 +104,7 @@ public static class QuotaRules
         return new QuotaSaid(q.Directory, q.Op, "", left);
     }
 
-    /// <summary>Whose limits hold for the files of an owner: his and his group's, else the project's.</summary>
+    /// <summary>Returns the subjects whose limits apply to an owner: the user and group, or else the project.</summary>
     internal static List<QuotaSubject> SubjectsOf(QuotaNode node, Api.Owner owner)
     {
         var user = new QuotaSubject(QuotaKind.User, owner.Uid);
@@ -127,7 +127,7 @@ public static class QuotaRules
         return new ShareSaid(q.Directory, q.Op, share);
     }
 
-    /// <summary>ok, warning, exceeded or ignored.</summary>
+    /// <summary>Returns "ok", "warning", "exceeded", or "ignored" if there is no limit.</summary>
     public static string StatusOf(ulong used, ulong limit)
     {
         if (limit == 0)
@@ -137,9 +137,7 @@ public static class QuotaRules
         return used > limit * Warning ? "warning" : "ok";
     }
 
-    /// <summary>
-    /// Sums come up from below some time later: a share that they do not hold yet takes nothing away.
-    /// </summary>
+    /// <summary>Subtracts a share, clamping at zero, because the totals lag and may not include it yet.</summary>
     private static Usage Without(Usage usage, Usage share) =>
         new(
             Less(usage.Files, share.Files),
@@ -152,7 +150,8 @@ public static class QuotaRules
     private static ulong Less(ulong value, ulong part) => value > part ? value - part : 0;
 
     /// <summary>
-    /// EOS lets a user have one file more than the limit, and a group one less; volume must stay below the limit.
+    /// Returns the name of the exceeded limit, or null. As in EOS, a user may have one file more than the limit and a
+    /// group one less, and the volume must stay below the limit.
     /// </summary>
     private static string? Exceeded(QuotaSubject subject, QuotaLimit limit, Usage usage, AskQuota q)
     {

@@ -6,7 +6,7 @@ using static Eos.Namespace.QuotaProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of quota: what quota nodes are told, answer and store.</summary>
+/// <summary>Defines the wire format of quota messages and events.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuotaStore
 {
@@ -61,7 +61,7 @@ public static class QuotaStore
         r => KeyValuePair.Create(r.Part(1, SubjectCodec), r.Part(2, CorrectionCodec))
     );
 
-    /// <summary>Field 35 of a directory's snapshot.</summary>
+    /// <summary>The codec for field 35 of a directory's snapshot.</summary>
     internal static readonly Shape<QuotaNode> Book = new(
         "quota-book",
         (v, w) =>

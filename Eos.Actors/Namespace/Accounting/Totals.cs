@@ -4,11 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>What lies in a whole tree, its top not counted.</summary>
-/// <param name="Bytes">Sum of the sizes of all files.</param>
-/// <param name="Modified">The newest change that was passed up: see <see cref="DirectoryState.TreeModified"/>.</param>
-/// <param name="Usage">By owner, without what lies below deeper quota nodes. Sorted as <see cref="UsageTable"/>
-///     says.</param>
+/// <summary>Holds the totals of a directory tree, excluding its root directory.</summary>
+/// <param name="Bytes">The sum of all file sizes.</param>
+/// <param name="Modified">The newest propagated change time. See <see cref="DirectoryState.TreeModified"/>.</param>
+/// <param name="Usage">The usage by owner, excluding nested quota nodes, in <see cref="UsageTable"/> order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TreeTotals(
     ulong Files,
@@ -22,48 +21,49 @@ public sealed record TreeTotals(
 }
 
 /// <summary>
-/// What a child has reported of its tree. A later report has a higher <paramref name="Version"/>; 0: there is none yet.
+/// Holds the totals that a child has reported for its tree. Later reports have a higher <paramref name="Version"/>, and
+/// 0 means that none has arrived yet.
 /// </summary>
-/// <param name="IsQuotaNode">Its usage is its own affair.</param>
+/// <param name="IsQuotaNode">Whether the child is a quota node, and so accounts for its own usage.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChildTotals(ulong Version, bool IsQuotaNode, TreeTotals Totals)
 {
     public static readonly ChildTotals Silent = new(0, false, TreeTotals.None);
 }
 
-/// <summary>A child and what it says.</summary>
+/// <summary>A child directory and its reported totals.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChildReport(DirectoryId Child, ChildTotals Row);
 
 /// <summary>
-/// The part of a directory's state that is about amounts: what its own files take, what its children said last, and how
-/// far its parent knows. A row is there for each sub-directory as long as it has a name here, so that what is said by
-/// one that was moved away is not counted.
+/// Holds a directory's accounting state: the usage of its own files, its children's latest reports, and whether its
+/// parent is up to date. A subdirectory has a row only while it is an entry of this directory, so reports from one that
+/// was moved away are ignored.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Totals
 {
     public static readonly Totals Empty = new();
 
-    /// <summary>Of the directory's own files and opens.</summary>
+    /// <summary>The usage of the directory's own files and opens.</summary>
     public ImmutableArray<OwnerUsage> Own { get; init; } = UsageTable.Empty;
 
     public ImmutableDictionary<DirectoryId, ChildTotals> Rows { get; init; } =
         ImmutableDictionary<DirectoryId, ChildTotals>.Empty;
 
-    /// <summary>Sum of the rows. Its time never goes back.</summary>
+    /// <summary>The sum of the children's rows. Its modification time never decreases.</summary>
     public TreeTotals Below { get; init; } = TreeTotals.None;
 
-    /// <summary>Grows with each event that changes what there is to tell the parent.</summary>
+    /// <summary>The report version, which increases with each event that changes the report to the parent.</summary>
     public ulong Version { get; init; }
 
     /// <summary>
-    /// The parent may not know the last version, and an index row says so, so that this directory is woken if it
-    /// sleeps.
+    /// Whether the parent may lack the latest version. If so, an index row ensures that this directory is woken when it
+    /// is passivated.
     /// </summary>
     public bool IsDue { get; init; }
 
-    /// <summary>A name has come: a file is counted, a child has a row from now on.</summary>
+    /// <summary>Accounts for a new entry: adds a file's usage, or a row for a child.</summary>
     public Totals With(DirectoryEntry entry) =>
         entry switch
         {
@@ -72,7 +72,7 @@ public sealed record Totals
             _ => this,
         };
 
-    /// <summary>A name has gone; what a child said goes with it.</summary>
+    /// <summary>Accounts for a removed entry: subtracts a file's usage or a child's totals.</summary>
     public Totals Without(DirectoryEntry entry) =>
         entry switch
         {
@@ -104,7 +104,7 @@ public sealed record Totals
         return row.Version == 0 ? left : left with { Below = Exchange([row.Totals], []) };
     }
 
-    /// <summary>What newer there is to hear from children that are here.</summary>
+    /// <summary>Returns the reports of current children that are newer than the stored ones.</summary>
     public ImmutableArray<ChildReport> News(IEnumerable<ChildReport> reports) =>
         [.. reports.Where(r => Rows.TryGetValue(r.Child, out var row) && row.Version < r.Row.Version)];
 
@@ -122,7 +122,7 @@ public sealed record Totals
         return this with { Rows = rows.ToImmutable(), Below = Exchange(gone, come) };
     }
 
-    /// <summary>Restores <see cref="Below"/> from the rows.</summary>
+    /// <summary>Recomputes <see cref="Below"/> from the rows.</summary>
     public static TreeTotals SumOf(IReadOnlyCollection<ChildTotals> rows, Instant newest) =>
         (Empty with { Below = TreeTotals.None with { Modified = newest } }).Exchange(
             [],

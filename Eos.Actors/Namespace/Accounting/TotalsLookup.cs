@@ -5,7 +5,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Asks a directory for its totals as they are in one moment. Answered <see cref="TotalsRead"/>.</summary>
+/// <summary>Requests a consistent view of a directory's totals. The reply is <see cref="TotalsRead"/>.</summary>
 internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : ISleepQuery
 {
     public bool InSleep { get; init; }
@@ -33,10 +33,10 @@ internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : ISleepQuery
     }
 }
 
-/// <param name="Report">What its parent is to know.</param>
-/// <param name="IsDue">The parent may not know it yet.</param>
-/// <param name="Own">The usage of its own files.</param>
-/// <param name="Summed">What <paramref name="Tree"/> must be, by its own sums and its children's reports.</param>
+/// <param name="Report">The directory's current report to its parent.</param>
+/// <param name="IsDue">Whether the parent may not have this report yet.</param>
+/// <param name="Own">The usage of the directory's own files.</param>
+/// <param name="Summed">The expected tree totals, recomputed from own sums and child reports.</param>
 internal sealed record TotalsRead(
     DirectoryId Directory,
     OpId Op,
@@ -47,20 +47,20 @@ internal sealed record TotalsRead(
     TreeTotals Summed
 ) : IReply
 {
-    /// <summary>Null: an earlier version does not say.</summary>
+    /// <summary>The directory's link to its parent, or null if the sender runs an earlier release.</summary>
     public Parentage? Parentage { get; init; }
 }
 
-/// <summary>Where a directory believes to be. Each move and each removal changes it.</summary>
+/// <summary>A directory's own record of its position in the tree. Every move and removal changes it.</summary>
 internal sealed record Parentage(DirectoryId Parent, ulong LastMove, bool IsSealed);
 
-/// <summary>Asks what a child has last reported. Answered <see cref="ReportRead"/>, also by one that is gone.</summary>
+/// <summary>Requests a child's last report. Even a removed directory replies with <see cref="ReportRead"/>.</summary>
 internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Child) : ISleepQuery
 {
-    /// <summary>Reports and their rows of owners in one answer.</summary>
+    /// <summary>The max number of reports plus their owner rows in one response.</summary>
     private const int MaxRows = 2_000;
 
-    /// <summary>Further children, of which it tells as many as fit.</summary>
+    /// <summary>Further children whose reports are returned, as many as fit.</summary>
     public ImmutableArray<DirectoryId> Others { get; init; } = [];
 
     public bool InSleep { get; init; }
@@ -84,16 +84,16 @@ internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Ch
     }
 }
 
-/// <param name="Report">Null: that is no child.</param>
+/// <param name="Report">The child's report, or null if the directory has no such child.</param>
 internal sealed record ReportRead(DirectoryId Directory, OpId Op, ChildReport? Report) : IReply
 {
     public ImmutableArray<ChildReport> Others { get; init; } = [];
 
-    /// <summary>The child was moved away, and may not know it yet. Null: an earlier version does not say.</summary>
+    /// <summary>Whether the child's move to another parent is unfinished. Null from earlier releases.</summary>
     public bool? IsLeaving { get; init; }
 }
 
-/// <summary>The bytes of <see cref="ReadTotals"/> and <see cref="ReadReport"/>.</summary>
+/// <summary>Defines the wire format of <see cref="ReadTotals"/> and <see cref="ReadReport"/>.</summary>
 internal static class TotalsLookupWire
 {
     public static IEnumerable<Manifest> Manifests =>

@@ -6,31 +6,29 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// How amounts go up the tree. A directory tells its parent what its whole tree has (<see cref="ReportTotals"/>):
-/// absolute, with a version, at most once an interval, again until it hears <see cref="TotalsKept"/>. The parent
-/// gathers what its children say, stores it in one event an interval, then answers, and has something to tell its own
-/// parent. Any message may be lost, doubled or late: older versions are answered and forgotten, and who is no child is
-/// not heard. Who may owe its parent a report has a row in <see cref="NamespaceIndex.Due"/>; who sleeps and has one is
-/// woken by <see cref="ReportDue"/>.
+/// Defines how totals propagate up the tree. A directory sends its parent absolute, versioned totals
+/// (<see cref="ReportTotals"/>) at most once per interval, and retries until it receives <see cref="TotalsKept"/>. The
+/// parent stores its children's reports in one event per interval, acknowledges them, and then reports to its own
+/// parent. Messages may be lost, duplicated or delayed: old versions are acknowledged and discarded, and reports from
+/// non-children are ignored. A directory that may have a report pending has a row in <see cref="NamespaceIndex.Due"/>,
+/// and is woken by <see cref="ReportDue"/> if it is passivated.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TotalsProtocol
 {
-    /// <summary>To the parent, which is the one that is addressed.</summary>
+    /// <summary>Reports a child's totals to its parent, <c>Directory</c>.</summary>
     public sealed record ReportTotals(DirectoryId Directory, ChildReport Report) : IForDirectory;
 
-    /// <summary>To a child: that version is stored in the parent.</summary>
+    /// <summary>Acknowledges to a child that the parent has stored this version.</summary>
     public sealed record TotalsKept(DirectoryId Directory, DirectoryId Parent, ulong Version) : IForDirectory;
 
-    /// <summary>
-    /// A directory that has a row in the index is to do what it owes. Nothing to be done if it is awake.
-    /// </summary>
+    /// <summary>Wakes a directory so that it sends its pending report. An active directory ignores it.</summary>
     public sealed record ReportDue(DirectoryId Directory) : IForDirectory;
 
-    /// <summary>An event that nobody asked for and that answers nobody.</summary>
+    /// <summary>An event that no request caused, and that has no reply.</summary>
     public interface IUnasked : IRepeatableEvent;
 
-    /// <summary>What children said.</summary>
+    /// <summary>Records the reports of children.</summary>
     public sealed record TotalsHeard(Stamp Stamp, ImmutableArray<ChildReport> Reports) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -42,7 +40,7 @@ public static class TotalsProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    /// <summary>There is something to tell the parent, for the first time since it was all told.</summary>
+    /// <summary>Records that the parent is no longer up to date, so a report is due.</summary>
     public sealed record TotalsDue(Stamp Stamp) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -54,7 +52,7 @@ public static class TotalsProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
     }
 
-    /// <summary>The parent knows everything.</summary>
+    /// <summary>Records that the parent is up to date.</summary>
     public sealed record TotalsSettled(Stamp Stamp) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>

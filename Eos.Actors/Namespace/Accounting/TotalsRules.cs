@@ -7,8 +7,8 @@ using static Eos.Namespace.TotalsProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// When a directory stores what its children reported and reports to its parent: the first after a quiet time nearly at
-/// once, then once an interval.
+/// Decides when a directory stores its children's reports and reports to its parent: almost immediately after an idle
+/// period, and then once per interval.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TotalsRules
@@ -16,14 +16,14 @@ public static class TotalsRules
     private const int MaxDoublings = 5;
 
     /// <summary>
-    /// Children and owners in one event, some 60 bytes each: it must fit into the journal, however many children report
-    /// at once.
+    /// The max number of child and owner rows, of about 60 bytes each, in one event. The event must fit in the journal
+    /// however many children report at once.
     /// </summary>
     private const int MaxRows = 4000;
 
     /// <summary>
-    /// The decision, and with it the event that marks the directory as owing a report. By the mark's row in the index a
-    /// directory is found and woken when it sleeps.
+    /// Adds to the decision the event that marks a report as due, if needed. The mark's index row allows a passivated
+    /// directory to be found and woken.
     /// </summary>
     public static Decision WithDueMark(DirectoryState s, Decision decision, Instant now)
     {
@@ -41,7 +41,7 @@ public static class TotalsRules
         return isNews ? decision.And(new TotalsDue(stamp)) : decision;
     }
 
-    /// <summary>A child reports. What is stored already is answered again; who is no child is not.</summary>
+    /// <summary>Queues a child's report. Acknowledges a stored version again, and ignores non-children.</summary>
     public static (PendingReports Pending, Decision Decision) HandleReport(
         PendingReports pending,
         DirectoryState s,
@@ -59,7 +59,7 @@ public static class TotalsRules
         return (pending with { Inbox = pending.Inbox.SetItem(child, m.Report) }, Decision.Nothing);
     }
 
-    /// <summary>A parent has stored a report. One that is the parent no more does not count.</summary>
+    /// <summary>Handles a parent's acknowledgement. Ignores one from a former parent.</summary>
     public static PendingReports HandleKept(PendingReports pending, DirectoryState s, TotalsKept m)
     {
         if (s.Self is null || m.Parent != s.Self.Parent)
@@ -73,7 +73,7 @@ public static class TotalsRules
         };
     }
 
-    /// <summary>How long until there is something to do; null: nothing.</summary>
+    /// <summary>Returns the delay until the next tick, or null if there is nothing to do.</summary>
     public static TimeSpan? TimeToNextTick(
         PendingReports pending,
         DirectoryState s,
@@ -98,8 +98,8 @@ public static class TotalsRules
     }
 
     /// <summary>
-    /// Stores what children reported, reports to the parent what is new, or notes that it knows everything. What is too
-    /// much for one event has the next tick, soon.
+    /// Stores the children's reports, and sends new totals to the parent or records that the parent is up to date.
+    /// Reports that do not fit in one event are left for an early next tick.
     /// </summary>
     public static (PendingReports Pending, Decision Decision) HandleTick(
         PendingReports pending,
@@ -148,7 +148,7 @@ public static class TotalsRules
         return (isIdle || !isAll ? next : next with { LastActivity = now }, decision);
     }
 
-    /// <summary>So many reports as fit into one event, and at least one.</summary>
+    /// <summary>Returns as many reports as fit in one event, and at least one.</summary>
     private static ImmutableArray<ChildReport> FirstOf(ImmutableArray<ChildReport> reports)
     {
         var count = 0;
@@ -160,14 +160,13 @@ public static class TotalsRules
         static int RowsOf(ChildReport report) => 1 + report.Row.Totals.Usage.Length;
     }
 
-    /// <summary>The root reports to nobody.</summary>
     private static bool HasParent(DirectoryState s) =>
         s.Self is { } self && self.Id != DirectoryId.Root && self.Parent != default;
 
     private static bool ParentKnowsAll(PendingReports pending, DirectoryState s) =>
         pending.Kept is { } kept && kept.Parent == s.Self!.Parent && kept.Version >= s.Totals.Version;
 
-    /// <summary>Three intervals, then twice as long each time.</summary>
+    /// <summary>Returns the retry delay: three intervals at first, doubling with each attempt up to a limit.</summary>
     private static TimeSpan RetryAfter(TotalsSettings settings, int tries) =>
         settings.Interval * (3 << Math.Min(tries - 1, MaxDoublings));
 

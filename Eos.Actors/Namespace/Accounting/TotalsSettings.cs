@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Settings of totals: `eos.namespace.totals` in eos.reference.conf.</summary>
+/// <summary>Holds the settings for totals: <c>eos.namespace.totals</c> in eos.reference.conf.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TotalsSettings
 {
@@ -17,9 +17,9 @@ public sealed record TotalsSettings
 
     public static TotalsSettings From(Settings s) => new(s.Duration("interval"), s.Duration("settle-after"));
 
-    /// <summary>Between two reports of a directory, and between two events about what its children reported.</summary>
+    /// <summary>The min time between a directory's reports, and between events that store child reports.</summary>
     public TimeSpan Interval { get; }
 
-    /// <summary>So long a directory must have been quiet before it stores that its parent knows everything.</summary>
+    /// <summary>How long a directory must be idle before it records that its parent is up to date.</summary>
     public TimeSpan SettleAfter { get; }
 }

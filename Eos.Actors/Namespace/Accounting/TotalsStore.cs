@@ -7,7 +7,7 @@ using static Eos.Namespace.TotalsProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of totals: what directories tell each other, what they store.</summary>
+/// <summary>Defines the wire format of the messages and events for totals.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TotalsStore
 {
@@ -103,7 +103,7 @@ public static class TotalsStore
             ),
         ];
 
-    /// <summary>Fields 30 to 34 of a directory's snapshot.</summary>
+    /// <summary>Writes fields 30 to 34 of a directory's snapshot.</summary>
     internal static void Write(Totals totals, FieldWriter w)
     {
         w.Parts(30, UsageCodec, totals.Own);

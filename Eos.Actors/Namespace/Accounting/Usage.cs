@@ -8,8 +8,8 @@ namespace Eos.Namespace;
 /// Holds the usage charged to an owner. <paramref name="Logical"/> is the sum of the file sizes, and
 /// <paramref name="Physical"/> includes replicas and parity.
 /// </summary>
-/// <param name="BookedFiles">Opens that are not committed yet.</param>
-/// <param name="BookedBytes">What these have announced to write, on disks.</param>
+/// <param name="BookedFiles">The number of uncommitted opens.</param>
+/// <param name="BookedBytes">The physical bytes that uncommitted opens have reserved.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Usage(ulong Files, ulong Logical, ulong Physical, ulong BookedFiles, ulong BookedBytes)
 {
@@ -48,13 +48,13 @@ public readonly record struct Usage(ulong Files, ulong Logical, ulong Physical, 
         );
 }
 
-/// <summary>What one owner has: a user as a member of one group.</summary>
+/// <summary>The usage of one owner, which is a pair of a user and a group.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct OwnerUsage(Owner Owner, Usage Usage);
 
 /// <summary>
-/// Sums by owner: arrays sorted by uid, then gid; nobody is listed who has nothing. Sums and differences cost
-/// O(owners).
+/// Provides arithmetic on usage tables: arrays sorted by uid and then gid, which omit owners without usage. Sums and
+/// differences cost O(owners).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UsageTable
@@ -67,7 +67,7 @@ public static class UsageTable
     public static ImmutableArray<OwnerUsage> Minus(this ImmutableArray<OwnerUsage> table, Owner owner, Usage usage) =>
         Change(table, owner, u => u - usage);
 
-    /// <summary>Several tables as one.</summary>
+    /// <summary>Adds several tables into one.</summary>
     public static ImmutableArray<OwnerUsage> Sum(IEnumerable<ImmutableArray<OwnerUsage>> tables)
     {
         var sums = new SortedDictionary<Owner, Usage>(Order.Instance);
@@ -76,7 +76,7 @@ public static class UsageTable
         return Table(sums);
     }
 
-    /// <summary>The table with some rows taken out and others put in.</summary>
+    /// <summary>Returns the table minus the tables in <c>gone</c>, plus those in <c>come</c>.</summary>
     public static ImmutableArray<OwnerUsage> Exchange(
         this ImmutableArray<OwnerUsage> table,
         IEnumerable<ImmutableArray<OwnerUsage>> gone,

@@ -7,19 +7,19 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The time of access is written down only where somebody has asked for it, and not more often than he has asked for:
-/// each time is a change that is stored.
+/// Updates access times only where configured, and no more often than the configured resolution, because each update is
+/// a persisted change.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessTimeRules
 {
-    /// <summary>Of a directory: as the space's key, for its files.</summary>
+    /// <summary>The directory attribute that overrides the space's setting for the directory's files.</summary>
     public const string ForceKey = "sys.force.atime";
 
-    /// <summary>Of a space: seconds between two times of access that are written down.</summary>
+    /// <summary>The space setting for the min number of seconds between access time updates.</summary>
     public const string SpaceKey = "atime";
 
-    /// <summary>Null: it is not written down.</summary>
+    /// <summary>Returns the min time between updates, or null if access times are not recorded.</summary>
     public static TimeSpan? Resolution(IReadOnlyDictionary<string, string> attributes, string? ofSpace)
     {
         var text = attributes.TryGetValue(ForceKey, out var forced) ? forced : ofSpace;
@@ -39,7 +39,7 @@ public static class AccessTimeRules
             ? Decision.Accept(new FileAccessed(new Stamp(m.Op, 0, facts.Now), m.Name, m.File), reply: null)
             : Decision.Nothing;
 
-    /// <summary>Why a directory may not have this attribute; null: it may.</summary>
+    /// <summary>Returns an error if the attribute's value is invalid, or null.</summary>
     public static Refusal? Check(string key, string value) =>
         key == ForceKey && !uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of seconds")

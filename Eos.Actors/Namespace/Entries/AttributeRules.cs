@@ -11,28 +11,28 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Extended attributes of directories and files: `sys.*` is policy, `user.*` belongs to the owner. The rules of access
-/// are two of them.
+/// Validates and changes the extended attributes of directories and files, including ACLs. <c>sys.*</c> attributes set
+/// policy, and <c>user.*</c> attributes belong to the owner.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AttributeRules
 {
-    /// <summary>A directory whose attributes are seen here too, where there are none of the same key.</summary>
+    /// <summary>The attribute that names another directory whose attributes apply as defaults.</summary>
     public const string LinkKey = "sys.attr.link";
 
-    /// <summary>Of a value, in bytes of UTF-8.</summary>
+    /// <summary>The max size of a value, in UTF-8 bytes.</summary>
     public const int MaxValue = 64 << 10;
 
     /// <summary>
-    /// Of all keys and values of an entry, in bytes of UTF-8: some events have the attributes of two entries, and must
-    /// fit into the journal.
+    /// The max size of all keys and values of an entry, in UTF-8 bytes. Some events carry the attributes of two entries
+    /// and must still fit in the journal.
     /// </summary>
     public const int MaxAll = 256 << 10;
 
     private const int MaxKey = 255;
 
     /// <summary>
-    /// What the recycle bin writes down of an entry is not counted: whatever attributes it has, it can be removed.
+    /// The recycle bin's attributes. They are exempt from the size limit, so that any entry can be removed.
     /// </summary>
     private static readonly string[] OfRecycleBin =
     [
@@ -43,8 +43,8 @@ public static class AttributeRules
     ];
 
     /// <summary>
-    /// EPERM: not the caller's to change; EINVAL: no key, or a value that says nothing; EEXIST and ENODATA as asked
-    /// for.
+    /// Sets and removes attributes. Fails with EPERM if the caller may not, EINVAL for an invalid key or value, EEXIST
+    /// if <c>OnlyNew</c> finds an existing key, or ENODATA if a key to remove is missing.
     /// </summary>
     public static Decision SetAttributes(DirectoryState s, SetAttributes c, Facts facts)
     {
@@ -64,7 +64,7 @@ public static class AttributeRules
             : Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, c.Set, c.Removed), c.Done());
     }
 
-    /// <summary>Nodes of an older release would ignore these.</summary>
+    /// <summary>Checks whether nodes of an older release would ignore this attribute.</summary>
     private static bool IsOfAccounts(string key) =>
         PosixAcl.IsKey(key) || key is PosixRules.Key or EntryAcl.OwnerKey or QuotaRules.EnforceKey or BucketPolicy.Key;
 
@@ -93,7 +93,7 @@ public static class AttributeRules
         return missing is null ? null : new Refusal(Errno.NoData, $"'{missing}' is not set");
     }
 
-    /// <summary>One rule of an ACL. With the last one the attribute goes.</summary>
+    /// <summary>Edits one rule of an ACL. Removing the last rule removes the attribute.</summary>
     public static Decision EditAcl(DirectoryState s, EditAcl c, Facts facts)
     {
         var (attributes, file, refusal) = Find(s, c);
@@ -134,7 +134,7 @@ public static class AttributeRules
         return Decision.Accept(changed, c.Done());
     }
 
-    /// <summary>The owner of a shared directory keeps access to what others create in it.</summary>
+    /// <summary>Adds a rule that keeps the owner's access to what others create in a shared directory.</summary>
     private static ImmutableArray<AclRule> WithOwner(ImmutableArray<AclRule> rules, uint uid)
     {
         var owner = new AclRule(AclSubject.User, uid, "", AclFlags.Read | AclFlags.Write | AclFlags.Browse, 0, 0);
@@ -156,7 +156,7 @@ public static class AttributeRules
             );
     }
 
-    /// <summary>Null: a value that may be stored.</summary>
+    /// <summary>Returns an error if the value is invalid for the key, or null.</summary>
     public static Refusal? Check(string key, string value) =>
         ValidateLength(key, value)
         ?? Encryption.ValidateAttribute(key, value)
@@ -179,11 +179,11 @@ public static class AttributeRules
                 ?? Conversion.Check(key, value),
         };
 
-    /// <summary>What a new file takes over from the one that it replaces, by every protocol.</summary>
+    /// <summary>Returns the attributes that a new file inherits from the file it replaces, in all protocols.</summary>
     internal static ImmutableSortedDictionary<string, string> InheritedFrom(FileRecord replaced) =>
         AfterOverwrite(ObjectAttributes.AfterOverwrite(TapeCopy.AfterOverwrite(replaced.Attributes)));
 
-    /// <summary>A file that is replaced loses its own rules, unless it says that they count.</summary>
+    /// <summary>Removes an overwritten file's own ACLs, unless it has the attribute that enables them.</summary>
     public static ImmutableSortedDictionary<string, string> AfterOverwrite(
         ImmutableSortedDictionary<string, string> attributes
     ) =>
@@ -192,15 +192,15 @@ public static class AttributeRules
             : attributes.Remove(EntryAcl.SysKey).Remove(EntryAcl.UserKey);
 
     /// <summary>
-    /// What counts in a directory: its own attributes, and of the directory that <see cref="LinkKey"/> names those that
-    /// it does not have itself.
+    /// Returns a directory's effective attributes: its own, plus those of the directory named by <see cref="LinkKey"/>
+    /// that it does not override.
     /// </summary>
     public static ImmutableSortedDictionary<string, string> Effective(
         ImmutableSortedDictionary<string, string> own,
         ImmutableSortedDictionary<string, string>? linked
     ) => linked is null || linked.IsEmpty ? own : linked.Remove(LinkKey).SetItems(own);
 
-    /// <summary>The same, of what came with the caller.</summary>
+    /// <summary>Returns a directory's effective attributes, using the linked ones sent with the caller.</summary>
     public static ImmutableSortedDictionary<string, string> Effective(Caller caller, DirectoryRecord directory) =>
         caller.Links.IsEmpty || !directory.Attributes.TryGetValue(LinkKey, out var link)
             ? directory.Attributes
@@ -212,15 +212,15 @@ public static class AttributeRules
             );
 
     /// <summary>
-    /// The directory whose attributes are to come with the caller before anything is decided; null: none, or they have
-    /// come.
+    /// Returns the linked directory whose attributes must be sent with the caller, or null if there is no link or they
+    /// are present.
     /// </summary>
     public static string? MissingLink(Caller caller, DirectoryRecord directory) =>
         directory.Attributes.TryGetValue(LinkKey, out var link) && !caller.Links.Any(l => l.Link == link) ? link : null;
 
     /// <summary>
-    /// What a new sub-directory takes over. Hidden ones, with versions or parts of uploads, are not versioned
-    /// themselves.
+    /// Returns the attributes that a new subdirectory inherits. Hidden directories for versions or upload parts are not
+    /// versioned themselves.
     /// </summary>
     public static ImmutableSortedDictionary<string, string> Inherited(DirectoryRecord parent, string name)
     {
@@ -261,13 +261,13 @@ public static class AttributeRules
             ? new Refusal(Errno.Invalid, $"the value of '{key}' has {length} bytes, the limit is {MaxValue}")
             : null;
 
-    /// <summary>A binary value counts by its decoded bytes.</summary>
+    /// <summary>Checks whether the value is binary and its decoded size is within the limit.</summary>
     private static bool IsBinaryWithin(string value) =>
         value.StartsWith(AttributeKeys.BinaryPrefix, StringComparison.Ordinal)
         && Base64.IsValid(value.AsSpan(AttributeKeys.BinaryPrefix.Length), out var length)
         && length <= MaxValue;
 
-    /// <summary>Entries that have more already may have less.</summary>
+    /// <summary>Checks the total size of the attributes. An entry that is over the limit may still shrink.</summary>
     internal static Refusal? ValidateSize(
         ImmutableSortedDictionary<string, string> before,
         ImmutableSortedDictionary<string, string> after

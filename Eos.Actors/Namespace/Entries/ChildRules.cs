@@ -6,7 +6,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>How directories begin. Their end is in <see cref="RemovalRules"/>.</summary>
+/// <summary>Creates directories. See <see cref="RemovalRules"/> for their removal.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChildRules
 {
@@ -19,8 +19,8 @@ public static class ChildRules
         };
 
     /// <summary>
-    /// The child takes over mode and attributes of a directory that has <see cref="Permission.Inherit"/>, and has it
-    /// itself.
+    /// Creates a subdirectory. If the parent has <see cref="Permission.Inherit"/>, the child inherits its mode and
+    /// attributes, including that flag.
     /// </summary>
     public static Decision MakeChild(DirectoryState s, MakeChild c, Facts facts)
     {

@@ -14,13 +14,13 @@ public abstract record DirectoryEntry(string Name);
 public sealed record FileEntry(string Name, FileRecord File) : DirectoryEntry(Name)
 {
     /// <summary>
-    /// Filesystems that were told to delete the file and have not said that they have. Only in answers, never stored.
+    /// The filesystems that have not yet confirmed deleting the file. Set only in replies, never stored.
     /// </summary>
     public ImmutableArray<FsId> Unlinked { get; init; } = [];
 }
 
-/// <summary>A file that was removed and waits for its replicas to be deleted; among its like only.</summary>
-/// <param name="Name">Its number.</param>
+/// <summary>Represents a removed file whose replicas await deletion. It is kept apart from named entries.</summary>
+/// <param name="Name">The file's id.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DetachedEntry(string Name, FileRecord File, string LastName) : DirectoryEntry(Name);
 

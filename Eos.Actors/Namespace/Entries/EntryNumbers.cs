@@ -4,16 +4,16 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Finds entries by number in a directory of many pages, whose names do not come in the order of numbers, and knows
-/// what they come to. All pages are read once for it, in the background; what changes from the beginning of that on is
-/// noted beside what was read. Immutable, as all state of a directory.
+/// Indexes a large directory's entries by id, and sums their usage, when name order does not follow id order. All pages
+/// are read once in the background, and changes since the read began are kept in an overlay. Immutable, like all
+/// directory state.
 /// </summary>
 internal sealed class EntryNumbers
 {
-    /// <summary>However small the table is, so many changes may stand beside it.</summary>
+    /// <summary>The number of changes that the overlay may hold, however small the table is.</summary>
     private const int FewestChanges = 4096;
 
-    /// <summary>The pages are being read.</summary>
+    /// <summary>The initial state, while the pages are being read.</summary>
     public static readonly EntryNumbers Awaited = new(null, Changes.None, Changes.None, EntrySums.None);
 
     private readonly Tables? _read;
@@ -29,18 +29,18 @@ internal sealed class EntryNumbers
         _difference = difference;
     }
 
-    /// <summary>What was read from all pages.</summary>
+    /// <summary>Holds the id tables and sums built from all pages.</summary>
     public sealed record Tables(NumberTable Files, NumberTable Children, EntrySums Sums)
     {
         public int Count => Files.Count + Children.Count;
 
         public long Bytes => Files.Bytes + Children.Bytes;
 
-        /// <summary>Since somebody set this to false.</summary>
+        /// <summary>Whether the tables were used since this flag was last cleared.</summary>
         public bool WereUsed { get; set; }
     }
 
-    /// <summary>Takes all entries, some at a time, in any order.</summary>
+    /// <summary>Builds the tables from batches of entries in any order.</summary>
     public sealed class Builder
     {
         private readonly NumberTable.Builder _files = new();
@@ -62,7 +62,7 @@ internal sealed class EntryNumbers
         public Tables ToTables() => new(_files.ToTable(), _children.ToTable(), _sums);
     }
 
-    /// <summary>By number; null: there is none any more.</summary>
+    /// <summary>Holds the changed entries by id. A null value marks a removed entry.</summary>
     private sealed record Changes(ImmutableDictionary<ulong, NumberedEntry?> Entries)
     {
         public static readonly Changes None = new(ImmutableDictionary<ulong, NumberedEntry?>.Empty);
@@ -72,14 +72,14 @@ internal sealed class EntryNumbers
 
         public Changes With(ulong number, NumberedEntry entry) => new(Entries.SetItem(number, entry));
 
-        /// <summary>An entry that has got another name before it loses this one stays.</summary>
+        /// <summary>Marks an entry as removed, unless it was already added under another name.</summary>
         public Changes Without(ulong number, string name) =>
             Entries.TryGetValue(number, out var changed) && changed is not null && changed.Name != name
                 ? this
                 : new Changes(Entries.SetItem(number, null));
     }
 
-    /// <summary>Until then nothing can be found.</summary>
+    /// <summary>Whether the pages have been read. Lookups are not possible until then.</summary>
     public bool IsRead => _read is not null;
 
     public long Bytes => (_read?.Bytes ?? 0) + (150L * ChangeCount);
@@ -98,10 +98,10 @@ internal sealed class EntryNumbers
         return _children.Find(child.Value, _read.Children);
     }
 
-    /// <summary>What all entries come to.</summary>
+    /// <summary>Returns the sums over all entries.</summary>
     public EntrySums Sums() => _read!.Sums.Plus(_difference);
 
-    /// <summary>The pages were read as they were when they were <see cref="Awaited"/>.</summary>
+    /// <summary>Adds the tables, which reflect the pages as they were at <see cref="Awaited"/>.</summary>
     public EntryNumbers With(Tables read) => new(read, _files, _children, _difference);
 
     public EntryNumbers With(DirectoryEntry entry) =>
@@ -140,7 +140,7 @@ internal sealed class EntryNumbers
             _ => this,
         };
 
-    /// <summary>Since this was last asked.</summary>
+    /// <summary>Checks whether the index was used since the last call.</summary>
     public bool WereUsed()
     {
         if (_read is not { WereUsed: true })
@@ -149,7 +149,7 @@ internal sealed class EntryNumbers
         return true;
     }
 
-    /// <summary>Null when reading all pages again costs less than to keep so many changes.</summary>
+    /// <summary>Returns this index, or null if rereading all pages is cheaper than keeping its changes.</summary>
     public EntryNumbers? Bounded()
     {
         if (_read is null)

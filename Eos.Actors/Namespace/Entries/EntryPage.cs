@@ -5,13 +5,13 @@ using System.Text;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Numbers from <paramref name="First"/> to <paramref name="Last"/>; none if Last is 0. A page says so of the files and
-/// directories that it may have.
+/// The ids from <paramref name="First"/> to <paramref name="Last"/>, or none if Last is 0. A page uses such ranges to
+/// bound the file and directory ids that it may contain.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct IdRange(ulong First, ulong Last)
 {
-    /// <summary>Whether one of the numbers, which are sorted, is in the range. O(log n).</summary>
+    /// <summary>Checks whether any of the sorted ids is in the range. O(log n).</summary>
     public bool HasAny(ulong[] sorted)
     {
         if (Last == 0)
@@ -26,7 +26,7 @@ public readonly record struct IdRange(ulong First, ulong Last)
     public IdRange With(IdRange other) => other.Last == 0 ? this : With(other.First).With(other.Last);
 }
 
-/// <summary>What is known of a page without reading it. <paramref name="Weight"/>: bytes of its records.</summary>
+/// <summary>Describes a page without its records. <paramref name="Weight"/> is their size in bytes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PageHead(string First, int Count, int Weight, IdRange Files, IdRange Children)
 {
@@ -40,16 +40,15 @@ public sealed record PageHead(string First, int Count, int Weight, IdRange Files
 }
 
 /// <summary>
-/// A run of entries in name order, never empty, as encoded records. What it says never changes, but its records may not
-/// be in memory, as those of a lazy value: one that is stored under a key can leave memory and be read again. Touching
-/// one that is away throws <see cref="PagesAwayException"/>.
+/// Holds a non-empty run of entries in name order, as encoded records. The content is immutable, but the records of a
+/// persisted page can be unloaded and read again. Accessing unloaded records throws <see cref="PagesAwayException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EntryPage
 {
     private ImmutableArray<byte[]> _records;
 
-    /// <summary>Of its files and directories, in the order of the records. Null: none was looked for yet.</summary>
+    /// <summary>The ids of the entries in record order, or null before the first lookup by id.</summary>
     private ulong[]? _numbers;
 
     internal EntryPage(PageHead head, ImmutableArray<byte[]> records)
@@ -58,7 +57,7 @@ public sealed class EntryPage
         _records = records;
     }
 
-    /// <summary>A page that is stored and not in memory.</summary>
+    /// <summary>Creates a page that is persisted but not loaded.</summary>
     public EntryPage(PageHead head, ulong key)
     {
         Head = head;
@@ -73,12 +72,12 @@ public sealed class EntryPage
 
     public int Weight => Head.Weight;
 
-    /// <summary>Under which it is stored; 0: it is not. Set once.</summary>
+    /// <summary>The key under which the page is persisted, or 0 if it is not. Set once.</summary>
     public ulong Key { get; private set; }
 
     public bool IsHere => !_records.IsDefault;
 
-    /// <summary>Since it was last asked for by <see cref="Rest"/>.</summary>
+    /// <summary>Whether the records were accessed since the last call to <see cref="Rest"/>.</summary>
     internal bool WasTouched { get; private set; } = true;
 
     internal ImmutableArray<byte[]> Records
@@ -94,7 +93,7 @@ public sealed class EntryPage
 
     internal IEnumerable<DirectoryEntry> Entries => Records.Select(EntryRecord.Read);
 
-    /// <summary>The file and the directory with that number. Only the first call reads other records too.</summary>
+    /// <summary>Returns the file and directory with the given id. Only the first call decodes all records.</summary>
     internal IEnumerable<DirectoryEntry> WithNumber(ulong number)
     {
         var records = Records;
@@ -125,7 +124,7 @@ public sealed class EntryPage
         return new EntryPage(head, records);
     }
 
-    /// <summary>This page and the one behind it as one.</summary>
+    /// <summary>Merges this page with the next one.</summary>
     internal EntryPage With(EntryPage next)
     {
         var head = new PageHead(
@@ -138,10 +137,10 @@ public sealed class EntryPage
         return new EntryPage(head, Records.AddRange(next.Records));
     }
 
-    /// <summary>From now on it is stored under that key.</summary>
+    /// <summary>Records the key under which the page has been persisted.</summary>
     public void IsStored(ulong key) => Key = key;
 
-    /// <summary>Its records come into memory.</summary>
+    /// <summary>Loads the page's records into memory.</summary>
     public void Fill(ImmutableArray<byte[]> records)
     {
         if (records.Length != Count)
@@ -150,7 +149,7 @@ public sealed class EntryPage
         WasTouched = true;
     }
 
-    /// <summary>Its records leave memory; only of what is stored.</summary>
+    /// <summary>Releases the records from memory, if the page is persisted.</summary>
     internal void Unload()
     {
         if (Key != 0)
@@ -159,10 +158,10 @@ public sealed class EntryPage
 
     internal void Rest() => WasTouched = false;
 
-    /// <summary>Its records, if they are in memory; not counted as touching it.</summary>
+    /// <summary>The records, if they are loaded. Reading this property does not count as an access.</summary>
     public ImmutableArray<byte[]> Held => _records;
 
-    /// <summary>Index of the name, or the complement of where it would stand. O(log n).</summary>
+    /// <summary>Returns the index of the name, or the complement of its insertion point. O(log n).</summary>
     internal int Find(string name)
     {
         Span<byte> wanted = stackalloc byte[EntryRecord.NameBytes(name)];

@@ -3,16 +3,16 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Entries by number, and their sums. A page knows the least and the greatest number that it has, so where names come
-/// in the order of numbers few pages are looked at. Where they do not, and nearly every page might have the number,
-/// <see cref="EntryNumbers"/> are needed: <see cref="NumbersAwayException"/>.
+/// Finds entries by id and computes their sums. Each page has its min and max id, so few pages are searched if name
+/// order follows id order. If too many pages may contain an id, a lookup needs <see cref="EntryNumbers"/> and throws
+/// <see cref="NumbersAwayException"/>.
 /// </summary>
 public sealed partial class EntryPages
 {
-    /// <summary>Pages that are looked through for numbers.</summary>
+    /// <summary>The max number of pages to search without the id index.</summary>
     private const int MaxSearched = 4;
 
-    /// <summary>Null: nobody has needed them lately.</summary>
+    /// <summary>The id index, or null if it has not been needed recently.</summary>
     private readonly EntryNumbers? _numbers;
 
     public FileEntry? FileOf(FileId file)
@@ -29,7 +29,7 @@ public sealed partial class EntryPages
         return WithNumber(child.Value, head => head.Children).OfType<ChildEntry>().FirstOrDefault();
     }
 
-    /// <summary>Those of the files that are here and have a replica on that filesystem.</summary>
+    /// <summary>Returns those of the files that are in this directory and have a replica on the filesystem.</summary>
     public IReadOnlySet<FileId> WithReplicaOn(FsId fs, IEnumerable<FileId> files)
     {
         var wanted = files.ToHashSet();
@@ -48,7 +48,7 @@ public sealed partial class EntryPages
             .ToHashSet();
     }
 
-    /// <summary>What all entries come to, counted from the entries themselves.</summary>
+    /// <summary>Returns the sums over all entries, computed from the entries themselves.</summary>
     public EntrySums Sums()
     {
         if (_numbers is { IsRead: true })
@@ -56,15 +56,13 @@ public sealed partial class EntryPages
         return _pages.Count > MaxSearched ? throw new NumbersAwayException() : EntrySums.Sum(All);
     }
 
-    /// <summary>
-    /// The same entries, which from now on note what changes; what was read from all of their pages is to follow.
-    /// </summary>
+    /// <summary>Returns a copy that tracks changes while the id index is built from all pages.</summary>
     internal EntryPages AwaitingNumbers() => With(EntryNumbers.Awaited);
 
-    /// <summary>All pages were read, as they were at <see cref="AwaitingNumbers"/>.</summary>
+    /// <summary>Completes the id index with tables of the pages as of <see cref="AwaitingNumbers"/>.</summary>
     internal EntryPages With(EntryNumbers.Tables read) => With(_numbers?.With(read));
 
-    /// <summary>Since this was last asked.</summary>
+    /// <summary>Checks whether the id index was used since the last call.</summary>
     internal bool WereNumbersUsed() => _numbers?.WereUsed() == true;
 
     internal EntryPages WithoutNumbers() => With(default(EntryNumbers));
@@ -75,7 +73,7 @@ public sealed partial class EntryPages
     private IEnumerable<DirectoryEntry> WithNumber(ulong number, Func<PageHead, IdRange> rangeOf) =>
         Search([number], rangeOf).SelectMany(page => page.WithNumber(number));
 
-    /// <summary>The pages that may have one of the numbers, which are sorted.</summary>
+    /// <summary>Returns the pages that may contain one of the sorted ids.</summary>
     private List<EntryPage> Search(ulong[] numbers, Func<PageHead, IdRange> rangeOf)
     {
         var pages = new List<EntryPage>();

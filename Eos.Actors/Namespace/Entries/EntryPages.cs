@@ -4,9 +4,9 @@ using System.ComponentModel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// All entries of a directory: pages in name order, the leaves of a tree. A page has at most <see cref="MaxEntries"/>
-/// entries and, unless it has a single one, at most <see cref="MaxWeight"/> bytes. Change and look-up cost O(log n)
-/// plus one page; they throw <see cref="PagesAwayException"/> when that is not in memory.
+/// Holds a directory's entries as a tree of pages in name order. A page has at most <see cref="MaxEntries"/> entries
+/// and, unless it has only one, at most <see cref="MaxWeight"/> bytes. Changes and lookups cost O(log n) plus one page,
+/// and throw <see cref="PagesAwayException"/> if that page is not loaded.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class EntryPages
@@ -15,8 +15,8 @@ public sealed partial class EntryPages
     public const int MaxWeight = 64 * 1024;
 
     /// <summary>
-    /// Bytes of the entries that are answered at a time, unless one alone has more: several pages where attributes are
-    /// long.
+    /// The max size of the entries in one response in bytes, unless a single entry is larger. It spans several pages if
+    /// attributes are long.
     /// </summary>
     public const int MaxAnswer = 512 * 1024;
 
@@ -24,7 +24,7 @@ public sealed partial class EntryPages
 
     private readonly ImmutableList<EntryPage> _pages;
 
-    /// <summary>The rules of one command look the same name up many times.</summary>
+    /// <summary>Caches the last lookup, since one command's rules look up the same name many times.</summary>
     private Lookup? _lastFound;
 
     private EntryPages(ImmutableList<EntryPage> pages, int count, EntryNumbers? numbers = null)
@@ -36,25 +36,25 @@ public sealed partial class EntryPages
 
     public int Count { get; }
 
-    /// <summary>Bytes of all records.</summary>
+    /// <summary>The total size of all records, in bytes.</summary>
     public long Weight => _pages.Sum(p => (long)p.Weight);
 
-    /// <summary>About what a directory takes in memory: itself, its pages, and the records that are here.</summary>
+    /// <summary>The directory's estimated memory use in bytes, including its pages and loaded records.</summary>
     public long Bytes =>
         8192 + _pages.Sum(p => 256L + (p.IsHere ? p.Weight + 40L * p.Count : 0)) + (_numbers?.Bytes ?? 0);
 
-    /// <summary>The pages, in order: what a snapshot stores.</summary>
+    /// <summary>The pages in order, as a snapshot stores them.</summary>
     public IReadOnlyList<EntryPage> Pages => _pages;
 
     /// <summary>
-    /// Every entry; all pages must be in memory for it, so it is for what is small, or seldom and must look at all.
+    /// All entries. Every page must be loaded, so use this only for small directories or rare full scans.
     /// </summary>
     public IEnumerable<DirectoryEntry> All =>
         _pages.Exists(p => !p.IsHere)
             ? throw new PagesAwayException([.. _pages.Where(p => !p.IsHere)])
             : _pages.SelectMany(p => p.Entries);
 
-    /// <summary>From pages as a snapshot stored them.</summary>
+    /// <summary>Creates an instance from the pages of a snapshot.</summary>
     public static EntryPages FromPages(IEnumerable<EntryPage> pages)
     {
         var list = pages.ToImmutableList();
@@ -74,17 +74,18 @@ public sealed partial class EntryPages
         return entry;
     }
 
-    /// <summary>The page that has the name or would have it; null if there is none.</summary>
+    /// <summary>Returns the page that has or would have the name, or null if there are no pages.</summary>
     public EntryPage? PageFor(string name) => _pages.Count == 0 ? null : _pages[PageOf(name)];
 
     /// <summary>
-    /// At most <paramref name="limit"/> entries after the name (empty: from the first), cheap at any place.
+    /// Returns up to <paramref name="limit"/> entries after the name, or from the start if it is empty. This is cheap
+    /// at any position.
     /// </summary>
     public IEnumerable<DirectoryEntry> After(string name, int limit) =>
         RecordsAfter(name, limit).Select(EntryRecord.Read);
 
     /// <summary>
-    /// As <see cref="After"/>, at most <see cref="MaxAnswer"/> bytes of them; and whether there are more.
+    /// Like <see cref="After"/>, but stops at <see cref="MaxAnswer"/> bytes and reports whether more entries follow.
     /// </summary>
     public (ImmutableArray<DirectoryEntry> Entries, bool More) PageAfter(string name, int limit)
     {
@@ -100,12 +101,12 @@ public sealed partial class EntryPages
         return (entries.ToImmutable(), false);
     }
 
-    /// <summary>Whether any name begins with the prefix.</summary>
+    /// <summary>Checks whether any name starts with the prefix.</summary>
     internal bool HasPrefix(string prefix) =>
         Find(prefix) is not null
         || RecordsAfter(prefix, 1).Any(next => EntryRecord.NameOf(next).StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>Adds or replaces the entry of that name.</summary>
+    /// <summary>Adds an entry, or replaces the one with the same name.</summary>
     public EntryPages Set(DirectoryEntry entry)
     {
         if (_numbers is null)
@@ -114,7 +115,7 @@ public sealed partial class EntryPages
         return Put(entry).With(others.With(entry).Bounded());
     }
 
-    /// <summary>Without the entry of that name; itself if there is none.</summary>
+    /// <summary>Removes the named entry, or returns this instance if there is none.</summary>
     public EntryPages Remove(string name)
     {
         if (_numbers is null)
@@ -144,7 +145,7 @@ public sealed partial class EntryPages
             Count = head.Count + 1,
             Weight = head.Weight + record.Length,
         };
-        // names that come in order leave full pages behind
+        // Start a new page instead of splitting, so that names added in order leave full pages.
         var isLast = at == _pages.Count - 1 && place == page.Count;
         if (isLast && !Fits(head.Count, head.Weight))
             return new EntryPages(_pages.Add(EntryPage.FromRecords([record])), Count + 1);
@@ -196,8 +197,8 @@ public sealed partial class EntryPages
     }
 
     /// <summary>
-    /// All pages that so many entries from there on are in must be here, but for what is too much for an answer: who
-    /// reads them should not have to come for each.
+    /// Throws unless all pages for the requested entries are loaded, up to the size of one response. The exception
+    /// lists all missing pages, so that they can be read together.
     /// </summary>
     private void RequirePages(int start, string name, int limit)
     {
@@ -220,7 +221,7 @@ public sealed partial class EntryPages
             throw new PagesAwayException(away.ToImmutable());
     }
 
-    /// <summary>Where the first record stands that is after the name.</summary>
+    /// <summary>Returns the index of the first record after the name.</summary>
     private static int IndexAfter(EntryPage page, string name)
     {
         var index = page.Find(name);
@@ -240,9 +241,7 @@ public sealed partial class EntryPages
         return new EntryPages(_pages.SetItem(at, page), count);
     }
 
-    /// <summary>
-    /// A page that has become small joins a neighbour that is in memory, if both together stay well below the bounds.
-    /// </summary>
+    /// <summary>Checks whether a small page can merge with a loaded neighbor and stay well below the limits.</summary>
     private bool CanJoin(EntryPage page, int neighbour)
     {
         if (page.Count > MaxEntries / 4 || neighbour < 0 || neighbour >= _pages.Count)
@@ -253,7 +252,7 @@ public sealed partial class EntryPages
             && other.Weight + page.Weight <= MaxWeight / 2;
     }
 
-    /// <summary>Halves until each part fits; an entry heavier than a page gets one of its own.</summary>
+    /// <summary>Halves the records until each part fits. An oversized entry gets its own page.</summary>
     private ImmutableList<EntryPage> Split(int at, ImmutableArray<byte[]> records)
     {
         var parts = new List<EntryPage>();
@@ -273,7 +272,7 @@ public sealed partial class EntryPages
         Halve(records[half..], parts);
     }
 
-    /// <summary>The page that has the name or would have it: the last one whose first name is not after it.</summary>
+    /// <summary>Returns the index of the last page whose first name is not after the given name.</summary>
     private int PageOf(string name)
     {
         var low = 0;

@@ -3,8 +3,8 @@ using System.Text;
 namespace Eos.Namespace;
 
 /// <summary>
-/// An entry as bytes: what pages keep in memory and in the store. The name comes first, so that it is found without
-/// reading the rest.
+/// Encodes entries as the records that pages hold in memory and in the store. The name comes first, so that it can be
+/// read without decoding the rest.
 /// </summary>
 internal static class EntryRecord
 {
@@ -14,12 +14,12 @@ internal static class EntryRecord
 
     public static DirectoryEntry Read(byte[] record) => EntryShapes.Entry.Decode(record);
 
-    /// <summary>The name in UTF-8.</summary>
+    /// <summary>Returns the record's name in UTF-8.</summary>
     public static ReadOnlySpan<byte> Name(ReadOnlySpan<byte> record)
     {
         if (record.IsEmpty || record[0] != NameTag)
             return default;
-        // a varint of at most two bytes: names are short
+        // The length is a varint of at most two bytes, because names are short.
         var length = record[1] & 0x7f;
         var at = 2;
         if (record[1] >= 0x80)

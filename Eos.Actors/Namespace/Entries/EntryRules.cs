@@ -6,14 +6,14 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Removing and renaming files, symbolic links, empty files, and what is said of a file's places.</summary>
+/// <summary>Removes and renames files, creates symbolic links and empty files, and edits file locations.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryRules
 {
-    /// <summary>Permission bits of every symbolic link; they decide nothing.</summary>
+    /// <summary>The permission bits of every symbolic link. They have no effect.</summary>
     private const uint LinkMode = 0x1ff;
 
-    /// <summary>The bits that set a user or a group are not among them.</summary>
+    /// <summary>The mode bits that a new file may have, which exclude setuid and setgid.</summary>
     private const uint FileBits = 0x3ff;
 
     public static Decision RemoveFile(DirectoryState s, RemoveFile c, Facts facts)
@@ -49,7 +49,7 @@ public static class EntryRules
                 Until = leaves.Number,
             };
 
-            // The removal names a new version directory after the file that it removes.
+            // The removal names a new version directory after the removed file, so rename the directory.
             return leaves.Begins is null
                 ? decision
                 : decision.And(new EntryRenamed(removed.Stamp, versions, HiddenNames.VersionsOf(name)));
@@ -62,7 +62,7 @@ public static class EntryRules
         );
     }
 
-    /// <summary>Inside of the directory; <see cref="MoveRules"/> has renaming into another one.</summary>
+    /// <summary>Renames an entry within the directory. See <see cref="MoveRules"/> for moves to another one.</summary>
     public static Decision Rename(DirectoryState s, Rename c, Facts facts)
     {
         if (EosPath.CheckName(c.To) is { } bad)
@@ -97,7 +97,7 @@ public static class EntryRules
             : decision;
     }
 
-    /// <summary>EINVAL for files with versions, whose directory has the name of its file.</summary>
+    /// <summary>Swaps two entries, along with their version directories, which are named after the files.</summary>
     internal static Decision Exchange(DirectoryState s, PosixProtocol.Exchange c, Facts facts)
     {
         foreach (var name in (string[])[c.One, c.Other])
@@ -124,7 +124,7 @@ public static class EntryRules
     private static bool IsPublication(Rename c) =>
         EntryRoles.OfName(c.From).IsUnfinished() && !EntryRoles.OfName(c.To).IsUnfinished();
 
-    /// <summary>What is against an entry taking the place of another; null: nothing, or there is no other.</summary>
+    /// <summary>Returns an error if the source may not replace the target, or null if it may or none exists.</summary>
     private static Refusal? ValidateReplacing(
         DirectoryState s,
         Rename c,
@@ -238,8 +238,8 @@ public static class EntryRules
     }
 
     /// <summary>
-    /// EEXIST for a place that it has, ENOENT for one that it has not; taking away what is being taken away is no
-    /// error.
+    /// Adds or removes a file's location. Fails with EEXIST if an added location exists, or ENOENT if a removed one
+    /// does not. Unlinking a location that awaits deletion succeeds.
     /// </summary>
     public static Decision TagPlace(DirectoryState s, TagPlace c, Facts facts)
     {

@@ -6,13 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The shapes of entries and opens, used by messages, events and snapshots.</summary>
+/// <summary>Defines the codecs of entries and opens for messages, events and snapshots.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryShapes
 {
     /// <summary>
-    /// A name with either a file (2) or the seed of a sub-directory (3); a file that is detached has the name that it
-    /// had (5).
+    /// The codec of an entry: a name with either a file (field 2) or a subdirectory's initial record (3). A detached
+    /// file also has its last name (5).
     /// </summary>
     public static readonly Shape<DirectoryEntry> Entry = new(
         "entry",
@@ -127,8 +127,8 @@ public static class EntryShapes
     );
 
     /// <summary>
-    /// An answer that is worth remembering: done (3), child made (4) or file opened (5), of a directory (1) to an
-    /// operation (2).
+    /// The codec of a reply that is kept for retries: the directory (field 1) and operation (2), plus a created child
+    /// (4), an open (5) or a rejected move (6, 7). Without any of these, the reply is Done.
     /// </summary>
     public static readonly Shape<IReply> Remembered = new(
         "remembered",

@@ -5,8 +5,8 @@ using Eos.Api;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What entries of a directory come to: how many there are, and what their owners have. Differences wrap around and may
-/// be added later.
+/// Entry counts and per-owner usage of a directory. The values wrap around, so a negative difference can be stored and
+/// added later.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntrySums(DirectoryCounts Counts, ImmutableArray<OwnerUsage> Own)
@@ -54,7 +54,7 @@ public sealed record EntrySums(DirectoryCounts Counts, ImmutableArray<OwnerUsage
         );
 }
 
-/// <summary>Sums over entries, one entry more or less. They wrap around, as differences of sums do.</summary>
+/// <summary>Adds or subtracts one entry in a directory's counts. Underflow wraps around.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryCounts
 {

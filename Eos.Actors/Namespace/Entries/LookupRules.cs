@@ -4,7 +4,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>What a directory says of itself and of its entries.</summary>
+/// <summary>Answers lookup and listing queries from the state of a directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LookupRules
 {
@@ -26,7 +26,7 @@ public static class LookupRules
         };
     }
 
-    /// <summary>At most a page of entries, and no more bytes of them than fit into an answer.</summary>
+    /// <summary>Returns up to one page of entries, limited to the size that fits in a reply.</summary>
     public static Page ReadPage(DirectoryState s, ReadPage q)
     {
         var limit = (int)Math.Clamp(q.Limit, 1, EntryPages.MaxEntries);
@@ -38,7 +38,7 @@ public static class LookupRules
         };
     }
 
-    /// <summary>Names under which an entry may come that the page would lack.</summary>
+    /// <summary>Returns the names in the page's range that are reserved by pending moves.</summary>
     public static IEnumerable<string> HeldNamesOnPage(DirectoryState s, ReadPage q)
     {
         var page = ReadPage(s, q);
@@ -49,8 +49,8 @@ public static class LookupRules
     }
 
     /// <summary>
-    /// What became of an operation. One whose client has had the answer is done: nobody waits for this one, and what it
-    /// was about may be something else by now.
+    /// Returns the reply to an earlier operation, or null if unknown. An operation whose reply the client has
+    /// acknowledged is reported as done, because its entry may have changed since.
     /// </summary>
     private static IReply? OutcomeOf(DirectoryState s, OpId op) =>
         s.Seen.AnswerTo(op) ?? (s.Seen.IsAnswered(op) ? new Done(s.Self!.Id, op) : null);

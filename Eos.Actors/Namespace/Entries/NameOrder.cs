@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Eos.Namespace;
 
-/// <summary>The order of names: by the bytes of their UTF-8, which is by code point. Needs no encoding.</summary>
+/// <summary>Orders names by their UTF-8 bytes, that is by code point, without encoding them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NameOrder : IComparer<string>
 {
@@ -18,6 +18,6 @@ public sealed class NameOrder : IComparer<string>
             : Rank(x[same]).CompareTo(Rank(y[same]));
     }
 
-    /// <summary>Surrogates stand for code points above U+FFFF, so they come after U+E000 to U+FFFF.</summary>
+    /// <summary>Sorts surrogates after U+E000 to U+FFFF, as they encode code points above U+FFFF.</summary>
     private static int Rank(char c) => char.IsSurrogate(c) ? c + 0x10000 : c;
 }

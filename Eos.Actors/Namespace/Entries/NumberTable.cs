@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Which name the entry of a number has, and for a file on which filesystems it is.</summary>
+/// <summary>The name of an entry that was looked up by id and, for a file, its locations.</summary>
 internal sealed record NumberedEntry(string Name, ImmutableArray<FsId> Locations)
 {
     public static NumberedEntry FromEntry(DirectoryEntry entry) =>
@@ -14,8 +14,8 @@ internal sealed record NumberedEntry(string Name, ImmutableArray<FsId> Locations
 }
 
 /// <summary>
-/// The entries of one moment in the order of their numbers. Some 40 bytes for each: names lie in one piece, and equal
-/// locations are kept once.
+/// A snapshot of a directory's entries, sorted by id. An entry takes about 40 bytes, because names share one buffer and
+/// equal location lists are stored once.
 /// </summary>
 internal sealed class NumberTable
 {
@@ -30,14 +30,14 @@ internal sealed class NumberTable
         _locations = locations;
     }
 
-    /// <param name="Name">Where its name begins: two bytes of length, then UTF-8.</param>
+    /// <param name="Name">The offset of the name: a two-byte length, then UTF-8.</param>
     private readonly record struct Row(ulong Number, int Name, int Locations);
 
     public int Count => _rows.Length;
 
     public long Bytes => (16L * _rows.Length) + _names.Length;
 
-    /// <summary>O(log n).</summary>
+    /// <summary>Finds an entry by binary search. Returns null if the id is not in the table.</summary>
     public NumberedEntry? Find(ulong number)
     {
         var low = 0;
@@ -62,7 +62,7 @@ internal sealed class NumberTable
         return Encoding.UTF8.GetString(_names, at + 2, length);
     }
 
-    /// <summary>Takes entries in any order.</summary>
+    /// <summary>Builds a table from entries that are added in any order.</summary>
     public sealed class Builder
     {
         private readonly List<Row> _rows = [];

@@ -4,18 +4,18 @@ using System.ComponentModel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// How the attributes that a space gives are joined with those that a directory has: a plain value takes the place of
-/// the directory's, `|value` counts only where there is none, and of rules (`sys.acl`, `user.acl`) `&lt;value` goes
-/// before and `&gt;value` behind what is there, without what is there already.
+/// Merges a space's attributes into a directory's. A plain value overrides the directory's, and <c>|value</c> applies
+/// only if the directory has none. For <c>sys.acl</c> and <c>user.acl</c>, <c>&lt;value</c> prepends and
+/// <c>&gt;value</c> appends the rules that are not yet present.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceAttributes
 {
-    /// <summary>The space that a directory names; empty: none.</summary>
+    /// <summary>Returns the space that a directory's attributes select, or an empty string if none.</summary>
     public static string SpaceOf(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.GetValueOrDefault("user.forced.space") ?? attributes.GetValueOrDefault("sys.forced.space") ?? "";
 
-    /// <summary>The same dictionary if nothing changes.</summary>
+    /// <summary>Applies the space's attributes. Returns the same instance if nothing changes.</summary>
     public static ImmutableSortedDictionary<string, string> Over(
         ImmutableSortedDictionary<string, string> own,
         IEnumerable<KeyValuePair<string, string>> ofSpace

@@ -2,10 +2,10 @@ using Eos.Api;
 
 namespace Eos.Namespace;
 
-/// <summary>Times that a caller gives. Listings don't change a directory's time of access.</summary>
+/// <summary>Sets access and modification times on request. Listing a directory does not update its atime.</summary>
 internal static class TimeRules
 {
-    /// <summary>Who may change the mode, or the content: an upload may name its time too.</summary>
+    /// <summary>Sets the times if the caller may change the mode or write, as uploads can set times too.</summary>
     public static Decision Set(DirectoryState s, PosixProtocol.SetTimes c, Facts facts)
     {
         var caller = c.Call.Caller;

@@ -8,8 +8,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// A file that gets another layout: its bytes are written to new places under the same number, while the old ones
-/// serve. At the commit the new places take over in one step. Whoever writes the file meanwhile wins.
+/// Converts a file to another layout. The data is copied to new locations under the same file id while the old ones
+/// serve reads, and the commit switches atomically. A concurrent write cancels the conversion.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConversionRules
@@ -22,7 +22,7 @@ public static class ConversionRules
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' is not there any more, or has other bytes");
         if (entry.File.Content.Locations.IsEmpty && !entry.File.IsOffline())
             return c.Refuse(Errno.NoDevice, $"'{c.Name}' has no bytes to store in another way");
-        // an earlier conversion ends: whoever began it may have died
+        // An earlier conversion does not block this one, because its initiator may have crashed.
         if (WriterRules.IsBeingWritten(s, c.Name))
             return c.Refuse(Errno.Busy, $"'{c.Name}' is being written");
         if (DeletionRules.InTheWay(s, c.Plan.File, c.Plan.Locations) is { IsEmpty: false } orders)
@@ -41,7 +41,7 @@ public static class ConversionRules
         return Decision.Accept(new OpenStored(c.StampAt(facts), open), new FileOpened(c.Directory, c.Call.Op, open));
     }
 
-    /// <summary>The bytes are at the new places.</summary>
+    /// <summary>Switches the file to the new locations once they have stored its data.</summary>
     public static Decision Commit(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         if (FindSource(s, open) is not { } entry)
@@ -63,7 +63,7 @@ public static class ConversionRules
         Decision Refuse(Errno why, string text) => Decision.Answer(new FstProtocol.CommitRefused(c.Op, why, text));
     }
 
-    /// <summary>The file that is converted; null: it is gone, has another name, or other bytes.</summary>
+    /// <summary>Returns the file being converted, or null if it was removed, renamed or modified.</summary>
     internal static FileEntry? FindSource(DirectoryState s, OpenRecord open) =>
         s.Entries.Find(open.Name) is FileEntry entry && IsSource(entry, open.Plan) ? entry : null;
 

@@ -18,8 +18,8 @@ namespace Eos.Namespace;
 public static class DetachedRules
 {
     /// <summary>
-    /// Whoever might have removed the file may have it deleted again. The orders go out once more when it is forgotten:
-    /// bytes that nobody knows are of no use.
+    /// Resends the deletion orders for a detached file; requires delete permission. The orders are also sent when the
+    /// file is forgotten, because untracked data is useless.
     /// </summary>
     public static Decision DropDetached(DirectoryState s, DropDetached c, Facts facts)
     {

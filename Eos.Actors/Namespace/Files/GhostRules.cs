@@ -7,7 +7,7 @@ using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
 
 namespace Eos.Namespace;
 
-/// <summary>Which rows of a directory are ghosts.</summary>
+/// <summary>Removes ghosts: index rows for replicas that the directory no longer has.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GhostRules
 {
@@ -24,7 +24,7 @@ public static class GhostRules
             : Decision.Accept(new GhostsDropped(c.StampAt(facts), c.Fs, ghosts), done);
     }
 
-    /// <summary>The rows that the event takes away, whether they are there or not.</summary>
+    /// <summary>Returns the index deletions for the event, whether or not the rows exist.</summary>
     public static ImmutableArray<IndexOp> Rows(GhostsDropped x) =>
         [
             .. x.Files.Select(file => new IndexOp(
@@ -36,7 +36,7 @@ public static class GhostRules
             )),
         ];
 
-    /// <summary>Files that are being renamed or handed over, and have their rows here.</summary>
+    /// <summary>Returns the files that are moving out but whose index rows this directory still owns.</summary>
     private static HashSet<FileId> LeavingFrom(DirectoryState s, FsId fs) =>
         s
             .Moves.Values.Where(move => move.HasRows)

@@ -5,12 +5,12 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Uploads that bring their owner, mode, time and attributes along.</summary>
+/// <summary>Handles imports: uploads that specify the file's owner, mode, time and attributes.</summary>
 internal static class ImportRules
 {
     private const uint Bits = 0x3ff;
 
-    /// <summary>The caller needs the rights to replace what has the name, and to set all that on a new file.</summary>
+    /// <summary>Checks that the caller may replace any existing file and set the imported properties.</summary>
     public static Refusal? Validate(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
     {
         if (c.Plan.Import is not { } import)
@@ -45,7 +45,7 @@ internal static class ImportRules
                 : new Refusal(Errno.Invalid, $"an upload cannot set '{key}'");
     }
 
-    /// <summary>Without the set-ID bits that the caller may not set.</summary>
+    /// <summary>Removes from the plan the set-ID bits that the caller may not set.</summary>
     public static OpenPlan Restrict(DirectoryRecord directory, Caller caller, OpenPlan plan) =>
         plan.Import is not { } import
             ? plan
@@ -63,8 +63,8 @@ internal static class ImportRules
                 },
             };
 
-    /// <summary>A file that others may not read stays private outside POSIX trees too.</summary>
-    /// <param name="file">With the owner of its open.</param>
+    /// <summary>Applies the imported properties. A private file stays private outside POSIX trees too.</summary>
+    /// <param name="file">The new file, with the owner from its open.</param>
     public static FileRecord Apply(DirectoryRecord directory, FileRecord file, FileImport import)
     {
         if (import.MirrorKey.Length > 0)

@@ -7,14 +7,14 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Opens for writing, and their commits.</summary>
+/// <summary>Decides on requests to open a file for writing, and to renew, commit or abandon the open.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OpenRules
 {
-    /// <summary>Data servers renew an open every 10 s. A renewal that comes sooner is not stored.</summary>
+    /// <summary>The min interval between stored renewals. Data servers renew an open every 10 s.</summary>
     private static readonly TimeSpan RenewalsStoredEvery = TimeSpan.FromSeconds(8);
 
-    /// <summary>Without a stored renewal for so long, its client has most likely gone, or has never come.</summary>
+    /// <summary>The time without a stored renewal after which the client is presumed to be gone.</summary>
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(32);
 
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
@@ -58,7 +58,7 @@ public static class OpenRules
         return Decision.Accept(new OpenStored(c.StampAt(facts), open), new FileOpened(c.Directory, c.Call.Op, open));
     }
 
-    /// <summary>What is against the name and the caller.</summary>
+    /// <summary>Checks the name, any existing entry and the caller's permissions.</summary>
     private static Refusal? ValidateOpening(DirectoryState s, OpenFile c, DirectoryEntry? entry)
     {
         if (EosPath.CheckName(c.Name) is { } bad)
@@ -78,7 +78,7 @@ public static class OpenRules
         return denied ?? (takesOver ? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Replace, entry) : null);
     }
 
-    /// <summary>What is against bytes that replace this file, or begin a new one (null).</summary>
+    /// <summary>Checks whether new data may be written. <c>replaced</c> is null for a new file.</summary>
     private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
     {
         var caller = c.Call.Caller;
@@ -99,18 +99,18 @@ public static class OpenRules
         return c.Plan.Locations.IsEmpty ? new Refusal(Errno.NoSpace, "no filesystem for the file") : null;
     }
 
-    /// <summary>Whether it was opened or renewed a short time ago.</summary>
+    /// <summary>Checks whether an open was granted or renewed recently.</summary>
     internal static bool IsInUse(OpenRecord open, Facts facts) =>
         open.Expires > facts.Now && SinceStored(open, facts) < SilentAfter;
 
-    /// <summary>An upload that seems dead frees its quota. It may still go on, and then reserves it again.</summary>
+    /// <summary>Marks stalled uploads as idle, which frees their quota until they are renewed.</summary>
     internal static IEnumerable<IEvent> ReleaseIdle(DirectoryState s, Stamp stamp, Facts facts) =>
         from open in s.Opens.Values
         where facts.Format >= Levels.OfEntryRoles && !open.IsIdle && open.Expires > facts.Now && !IsInUse(open, facts)
         orderby open.Name
         select new OpenRenewed(stamp, open.Id, open.Expires) { IsIdle = true };
 
-    /// <summary>The time until the next open seems dead, at most <paramref name="max"/>.</summary>
+    /// <summary>Returns the time until the next open becomes idle, at most <paramref name="max"/>.</summary>
     internal static TimeSpan TimeToNextIdle(DirectoryState s, Facts facts, TimeSpan max) =>
         facts.Format < Levels.OfEntryRoles
             ? max
@@ -126,7 +126,7 @@ public static class OpenRules
     internal static bool HasBookingsBelow(DirectoryState s, Facts facts) =>
         facts.Format >= Levels.OfEntryRoles && HasBookings(s.Totals.Below);
 
-    /// <summary>A directory whose node has died sleeps on with its opens. A note about no file wakes it.</summary>
+    /// <summary>Activates sub-directories with quota bookings, whose opens would outlive a node failure.</summary>
     internal static IEnumerable<Effect> WakeBookers(DirectoryState s, Facts facts, OpId op) =>
         HasBookingsBelow(s, facts)
             ? from row in s.Totals.Rows
@@ -155,7 +155,7 @@ public static class OpenRules
             : Decision.Accept(new OpenRenewed(new Stamp(c.Call.Op, 0, facts.Now), c.Open, facts.Now + life), done);
     }
 
-    /// <summary>Accepted once, for the open that is current for its name; a repetition is told the same.</summary>
+    /// <summary>Commits an upload if its open is the current one for the name. Safe to retry.</summary>
     public static Decision CommitFile(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
         if (s.Life is Life.Unborn or Life.Gone or Life.Sealed)
@@ -235,7 +235,7 @@ public static class OpenRules
             : decision;
     }
 
-    /// <summary>The same client goes on changing what it has just written.</summary>
+    /// <summary>Returns the follow-up open with which the same client continues updating the file.</summary>
     private static OpenRecord Continued(OpenRecord open, OpenId next, ImmutableArray<FsId> locations, Facts facts) =>
         open with
         {
@@ -244,7 +244,7 @@ public static class OpenRules
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
 
-    /// <summary>The open has ended: by this very commit, or without it.</summary>
+    /// <summary>Replies to a commit whose open has ended, by this same commit or otherwise.</summary>
     private static Decision AnswerWithoutOpen(DirectoryState s, FstProtocol.CommitFile c)
     {
         if (!WasCommitted(s, c))
@@ -260,7 +260,7 @@ public static class OpenRules
         return Decision.Answer(new FstProtocol.Committed(c.Op, c.File)) with { Until = handover?.Number };
     }
 
-    /// <summary>What is against the bytes that came: they are not what the open allowed.</summary>
+    /// <summary>Checks the uploaded data against what the open allows.</summary>
     private static Refusal? ValidateUpload(FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         if (open.File != c.File)
@@ -277,23 +277,24 @@ public static class OpenRules
     }
 
     /// <summary>
-    /// All replicas of an upload. Of stripes, and of an update, the least will do: the others are made afterwards.
+    /// Checks for all replicas of a new file, or the minimum for stripes and updates, whose missing copies are created
+    /// later.
     /// </summary>
     private static bool IsEnough(HashSet<FsId> stored, OpenPlan plan) =>
         plan.Layout.IsCoded || plan.Updates is not null
             ? stored.IsSubsetOf(plan.Locations) && stored.Count >= LeastToUpdate(plan.Layout, plan.Locations.Length)
             : stored.SetEquals(plan.Locations);
 
-    /// <summary>Two replicas if the file has them; one stripe more than it takes to read it.</summary>
+    /// <summary>Returns the min copies to write: two replicas if present, or one spare stripe.</summary>
     internal static int LeastToUpdate(LayoutId layout, int places) =>
         layout.IsCoded ? layout.Needed + 1 : Math.Min(2, places);
 
-    /// <summary>A renaming may bring something under that name, or under that of its versions.</summary>
+    /// <summary>Checks whether a pending move has reserved the file's name or its version directory.</summary>
     private static bool IsNameHeld(DirectoryState s, OpenRecord open) =>
         s.Prepared.ContainsKey(open.Name)
         || (open.Plan.Versions is not null && s.Prepared.ContainsKey(HiddenNames.VersionsOf(open.Name)));
 
-    /// <summary>What is against the file taking its name: much may have happened since the open.</summary>
+    /// <summary>Rechecks at commit that the file may take its name, as the directory may have changed.</summary>
     private static Refusal? ValidateReplacing(
         DirectoryState s,
         FstProtocol.CommitFile c,
@@ -315,7 +316,7 @@ public static class OpenRules
         return entry is not null && open.Plan.Versions is not null ? HandoverRules.AgainstVersions(s, open.Name) : null;
     }
 
-    /// <summary>The filesystem gives the upload up.</summary>
+    /// <summary>Ends an open whose upload the filesystem has abandoned.</summary>
     public static Decision AbandonOpen(DirectoryState s, FstProtocol.AbandonOpen c, Facts facts)
     {
         var noted = new FstProtocol.Noted(c.Op);
@@ -324,7 +325,7 @@ public static class OpenRules
             : Decision.Answer(noted);
     }
 
-    /// <summary>Opens that are out of time, in a fixed order.</summary>
+    /// <summary>Returns the expired opens in a deterministic order.</summary>
     public static ImmutableArray<OpenId> Expired(DirectoryState s, Instant now) =>
         [
             .. s
@@ -334,9 +335,7 @@ public static class OpenRules
                 .ThenBy(id => id.Op.Number),
         ];
 
-    /// <summary>
-    /// The upload is to replace one certain file, and that has the name no more; or to change bytes, and it has others.
-    /// </summary>
+    /// <summary>Checks whether the entry differs from the file or contents that the plan expects.</summary>
     private static bool IsOther(OpenPlan plan, DirectoryEntry? entry)
     {
         var file = (entry as FileEntry)?.File;
@@ -346,8 +345,8 @@ public static class OpenRules
             && (file?.Open != updated || !file.Content.Locations.ToHashSet().SetEquals(plan.Locations));
     }
 
-    /// <summary>By this very commit: its file stands, or stood and its bytes wait to be deleted.</summary>
-    /// <remarks>Of an update that alone says nothing: the file was there before.</remarks>
+    /// <summary>Checks whether this commit was applied before, even if its file has since been removed.</summary>
+    /// <remarks>For an update the open must match, because the file existed before.</remarks>
     private static bool WasCommitted(DirectoryState s, FstProtocol.CommitFile c) =>
         s.Entries.FileOf(c.File)?.File.Open == c.Open || (!c.IsUpdate && HadFile(s, c));
 

@@ -21,13 +21,11 @@ internal static class OpenStateRules
         HoldLife = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// How long an open keeps the bytes before its first renewal, and a recall keeps the file shared.
+    /// How long an open protects the data before its first renewal, and how long a file stays shared after a recall.
     /// </summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// A mount that is silent for so long beyond its delegation has not merely waited for a failover.
-    /// </summary>
+    /// <summary>The longest time past a delegation's expiry that a failover can account for.</summary>
     private static readonly TimeSpan MaxFailover = TimeSpan.FromSeconds(90);
 
     private const int MaxHolders = 4,
@@ -38,7 +36,6 @@ internal static class OpenStateRules
         "the mount was silent for too long, and another client has opened the file since"
     );
 
-    /// <summary>The state of a file that a mount has just created for writing.</summary>
     public static OpenState OfNew(OpId op, Instant now) =>
         new() { Delegation = new(MountIds.Of(op), now + DelegationLife) };
 
@@ -61,7 +58,7 @@ internal static class OpenStateRules
         );
     }
 
-    /// <summary>What keeps a client from writing a file now. Null: nothing does.</summary>
+    /// <summary>Defers a write while another mount has a delegation. Returns null if it can proceed.</summary>
     public static Decision? AwaitDelegation(DirectoryState s, OpenFile c, FileEntry? entry, Facts facts)
     {
         var mount = MountIds.Of(c.Call.Op);
@@ -78,7 +75,7 @@ internal static class OpenStateRules
             : Decision.Accept(EventFor(c.StampAt(facts), c.Name, entry.File, after), again);
     }
 
-    /// <summary>A commit ends the delegation of the file that it changes or replaces.</summary>
+    /// <summary>Commits an upload and ends the delegation on the file that it changes or replaces.</summary>
     public static Decision Commit(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
         if (
@@ -97,8 +94,8 @@ internal static class OpenStateRules
         return decision.Events.IsEmpty ? decision : decision with { Events = decision.Events.Insert(0, ended) };
     }
 
-    /// <summary>Takes the files that are still open out of the orders to delete replicas.</summary>
-    /// <param name="after">The directory after the decision.</param>
+    /// <summary>Removes files that are still open from a decision's replica deletion orders.</summary>
+    /// <param name="after">The state of the directory after the decision.</param>
     public static Decision SpareOpenFiles(Decision decision, DirectoryState after, Instant now)
     {
         return after.Kept.IsEmpty ? decision : decision with { Effects = [.. decision.Effects.SelectMany(Spare)] };
@@ -110,14 +107,13 @@ internal static class OpenStateRules
             : [];
     }
 
-    /// <summary>Forgets the removed files without replicas that no mount has open any more.</summary>
+    /// <summary>Discards removed files that have no replicas and that no mount has open any more.</summary>
     public static IEnumerable<IEvent> Sweep(DirectoryState s, Stamp stamp) =>
         s
             .Kept.Where(kept => kept.Value <= stamp.At && s.UnlinkedOf(kept.Key).IsEmpty)
             .Select(kept => new OpenStateSet(stamp, "", kept.Key, null) { IsUrgent = true });
 
-    /// <summary>Whether the events may wait for the directory's next write. Mounts repeat them.
-    /// </summary>
+    /// <summary>Checks whether storing the events can be deferred, because mounts resend their holds.</summary>
     public static bool AreSoft(ImmutableArray<IEvent> events) => events is [OpenStateSet { IsUrgent: false }];
 
     public static DirectoryState Apply(DirectoryState s, OpenStateSet x)
@@ -175,7 +171,7 @@ internal static class OpenStateRules
         };
     }
 
-    /// <summary>Most renewals change nothing, so that many mounts can keep one file open.</summary>
+    /// <summary>Extends a deadline only after 25% of its lifetime, so most renewals store nothing.</summary>
     private static Instant Extend(Instant until, TimeSpan life, Instant now) =>
         until - now > life * 0.75 ? until : now + life;
 
@@ -204,9 +200,7 @@ internal static class OpenStateRules
             Delegation = new(mount, Extend(state.Delegation?.Until ?? default, DelegationLife, now)),
         };
 
-    /// <summary>
-    /// After a recall the file stays shared for a while, so that the client that waits gets its turn.
-    /// </summary>
+    /// <summary>Ends a delegation. A recalled file stays shared briefly, to let the waiting client in.</summary>
     private static OpenState Return(OpenState state, ulong mount, Instant now) =>
         state.Delegation?.Mount != mount
             ? state
@@ -217,7 +211,7 @@ internal static class OpenStateRules
                 SharedUntil = state.IsRecalled ? Extend(state.SharedUntil, Grace, now) : state.SharedUntil,
             };
 
-    /// <param name="isCommitting">A delegation is not revoked while its changes are being stored.</param>
+    /// <param name="isCommitting">Whether the holder's changes are being stored, which prevents revocation.</param>
     private static OpenState Recall(OpenState state, ulong opener, bool isCommitting, Instant now)
     {
         if (state.Delegation is not { } held || held.Mount == opener)

@@ -4,8 +4,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The files of one directory that open writers have made longer, and where. It is never stored: the data servers say
-/// it again and again.
+/// Tracks which filesystems hold uncommitted appends to the files of one directory. The data is never persisted,
+/// because the data servers report it periodically.
 /// </summary>
 internal sealed class OpenWriters
 {
@@ -14,7 +14,7 @@ internal sealed class OpenWriters
     private readonly Dictionary<FileId, (FsId Fs, Instant Until)> _noted = [];
     private Instant _nextSweep;
 
-    /// <summary>Learns from an answer that names a writer, and completes one that does not.</summary>
+    /// <summary>Records the writer if the reply names one, and otherwise adds the known writer to it.</summary>
     public Found Exchange(Found found, Instant now)
     {
         if (found.Entry is not FileEntry { File.Id: var file })

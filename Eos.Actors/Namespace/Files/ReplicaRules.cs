@@ -6,20 +6,17 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Which filesystems have a file, after it was stored: places are added when a replica was made from others, and given
-/// up.
-/// </summary>
+/// <summary>Adds and removes the locations of a stored file as its replicas are copied and dropped.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReplicaRules
 {
     /// <summary>
-    /// Refused: ENOENT when the file is not there any more, or has other bytes; EBUSY while an earlier replica of it on
-    /// that filesystem is not deleted yet, because that order may still come.
+    /// Adds a location to a file. Fails with ENOENT if the file was removed or modified, and with EBUSY while a
+    /// deletion order for an earlier replica on that filesystem may still arrive.
     /// </summary>
     /// <remarks>
-    /// A try that was sent before a drop may name bytes that are deleted by now. It changes nothing, and is told the
-    /// file's count of drops. A filesystem that is to delete the file does not hear that count.
+    /// A request sent before a drop may refer to deleted data. It changes nothing, and the reply carries the file's
+    /// drop count. A filesystem with a pending deletion never receives that count.
     /// </remarks>
     public static Decision AttachReplica(DirectoryState s, FstProtocol.AttachReplica c, Facts facts)
     {
@@ -36,7 +33,7 @@ public static class ReplicaRules
         var isPlace = content.Locations.Contains(c.Fs);
         if (isPlace && replaced is null)
             return Decision.Answer(done);
-        // a late move to a place of the file: its replica has the right bytes, but its stripe would replace another
+        // A late move to an existing location is harmless for a replica, but a stripe would overwrite another one.
         if (Validate(c.Condition, s, entry, facts) is { } unmet)
             return isPlace && !content.Layout.IsCoded ? Decision.Answer(done) : No(unmet.Why, unmet.Text);
         if (content.Layout.IsCoded && replaced is null && content.Locations.Length >= content.Layout.Stripes)
@@ -53,8 +50,8 @@ public static class ReplicaRules
     }
 
     /// <summary>
-    /// Answers a filesystem that is about to overwrite a stray stripe. The stripe counts as dropped and deleted, which
-    /// raises the file's count of drops: an attachment of it that is still in flight changes nothing.
+    /// Replies to a filesystem that is about to overwrite a stray stripe. The stripe is recorded as dropped and
+    /// deleted, which raises the file's drop count and so invalidates any attach request still in flight.
     /// </summary>
     internal static Decision FenceAttachments(DirectoryState s, FstProtocol.WhoOwns q, Facts facts)
     {
@@ -72,8 +69,8 @@ public static class ReplicaRules
     }
 
     /// <summary>
-    /// Size and checksum become what a replica has: an administrator said so. The other replicas are wrong from then
-    /// on, and repaired when somebody meets them.
+    /// Sets a file's size and checksum to those of one replica, at an administrator's request. The other replicas then
+    /// mismatch, and are repaired when that is detected.
     /// </summary>
     public static Decision CorrectFile(DirectoryState s, FstProtocol.CorrectFile c, Facts facts)
     {
@@ -121,7 +118,7 @@ public static class ReplicaRules
             );
     }
 
-    /// <summary>Only the layout changes: its bytes and their checksum stay what they are.</summary>
+    /// <summary>Changes the recorded layout of a file. The data and its checksum stay unchanged.</summary>
     public static Decision SetLayout(DirectoryState s, SetLayout c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
@@ -131,7 +128,7 @@ public static class ReplicaRules
             : c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
     }
 
-    /// <summary>EBUSY if the file has no replica or stripe to spare, good or bad.</summary>
+    /// <summary>Returns EBUSY if the file has no spare replica or stripe, counting damaged ones too.</summary>
     internal static Refusal? WhyNeeded(FileRecord file, string name, FsId fs)
     {
         var count = file.Content.Locations.Length;
@@ -140,7 +137,7 @@ public static class ReplicaRules
         return count == 1 ? new Refusal(Errno.Busy, $"filesystem {fs} has the last replica of '{name}'") : null;
     }
 
-    /// <summary>An update commits to the places that it began with, so they stay for a while.</summary>
+    /// <summary>Checks that the locations are as expected and that no recent update depends on them.</summary>
     private static Refusal? Validate(PlaceCondition? condition, DirectoryState s, FileEntry entry, Facts facts)
     {
         if (condition is null)
@@ -160,7 +157,7 @@ public static class ReplicaRules
         && file.Content.Generation == verified.Generation
         && verified.Good.All(file.Content.Locations.Contains);
 
-    /// <summary>By the name that it had, else by its number, after a renaming.</summary>
+    /// <summary>Finds a file by name, or by id if it was renamed.</summary>
     private static FileEntry? Find(DirectoryState s, string name, FileId file) =>
         s.Entries.Find(name) is FileEntry entry && entry.File.Id == file ? entry : s.Entries.FileOf(file);
 }

@@ -8,13 +8,13 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Uploads that programs take for writes into a file that is there: its first bytes, or all of them after a truncate.
+/// Handles uploads that applications see as writes to an existing file: its first data, or a rewrite after truncation.
 /// </summary>
 internal static class RewriteRules
 {
     /// <summary>
-    /// An empty file that is continued leaves no version. Neither does a file with hard links, whose hidden name may
-    /// be gone at the commit.
+    /// Disables versioning for the first write to an empty file, and for a file with hard links, whose hidden name may
+    /// no longer exist at commit.
     /// </summary>
     public static OpenPlan Adapt(OpenPlan plan, DirectoryEntry? entry) =>
         entry switch
@@ -28,15 +28,15 @@ internal static class RewriteRules
             _ => plan,
         };
 
-    /// <summary>Whether a mount may leave a change of mode and access time to the commit of a new file.</summary>
+    /// <summary>Checks whether a mount may defer a mode or atime change to the commit of a new file.</summary>
     public static bool TakesSettings(DirectoryRecord directory, Caller caller, FileRecord file) =>
         file is { Content.Size: 0, Attributes.IsEmpty: true }
         && OwnershipRules.MayChangeMode(caller, directory, file) is null
         && !AttributeRules.Effective(caller, directory).ContainsKey(OwnershipRules.MaskKey);
 
     /// <summary>
-    /// A mount's first upload into its new file takes that file's id. No replica has had the id, and nobody else has
-    /// opened the file.
+    /// Checks whether a mount's first upload to its new file can reuse the file's id, which requires that no replica
+    /// has had the id and that the mount still holds the delegation.
     /// </summary>
     public static bool KeepsId(Gateway.GatewayProtocol.Head head, [NotNullWhen(true)] FileRecord? held) =>
         head.Open is { IsFirstUpload: true }
@@ -44,10 +44,10 @@ internal static class RewriteRules
         && IsUnfilled(held)
         && held.Opened?.IsDelegatedTo(Kernel.MountIds.Of(head.Op)) == true;
 
-    /// <summary>No upload has stored bytes under the file's id.</summary>
+    /// <summary>Checks whether no upload has ever stored data under the file's id.</summary>
     public static bool IsUnfilled(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true, Drops: 0 };
 
-    /// <summary>Drops settings that are not allowed. The mount then sends them by themselves.</summary>
+    /// <summary>Drops settings that are not allowed from the plan. The mount then sends them separately.</summary>
     public static OpenPlan CheckSettings(
         DirectoryRecord directory,
         Caller caller,
@@ -62,7 +62,7 @@ internal static class RewriteRules
             };
 
     /// <summary>
-    /// A file that is continued passes its inode on. As a version, it gets the unused one of the upload.
+    /// Prepares a file to become a version. If the upload inherits its inode, the version gets the upload's unused one.
     /// </summary>
     public static FileEntry AsVersion(FileEntry old, OpenRecord open, Facts facts) =>
         open.Plan.Continues && facts.Format >= Levels.OfOpenState
@@ -72,21 +72,21 @@ internal static class RewriteRules
             }
             : old;
 
-    /// <summary>Who has made an empty file needs no further right to write its first bytes.</summary>
+    /// <summary>Checks whether the caller is filling their own empty file, which needs no update right.</summary>
     public static bool FillsOwn(DirectoryRecord directory, OpenFile c, DirectoryEntry entry) =>
         c.Plan.Continues
         && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
         && file.Owner.Uid == c.Call.Caller.Uid
         && (!directory.IsPosix() || AccessRules.May(c.Call.Caller, directory, Intent.Create));
 
-    /// <summary>A mount empties a file before it writes it again. That empty file is no S3 version to keep.</summary>
+    /// <summary>Checks whether the old file was just truncated by a mount, and so is not an S3 version.</summary>
     public static bool FillsEmptied(OpenPlan plan, FileRecord old) => plan.Continues && IsPlaceholder(old);
 
-    /// <summary>An empty file that S3 has not stored.</summary>
+    /// <summary>Checks whether a file is empty and was not stored through S3.</summary>
     public static bool IsPlaceholder(FileRecord old) =>
         old.Content.Size == 0 && !old.Attributes.ContainsKey(ObjectAttributes.ETag);
 
-    /// <param name="isOldKept">It lives on as a version, and keeps its inode.</param>
+    /// <param name="isOldKept">Whether the old file remains as a version and keeps its inode.</param>
     public static FileRecord Continue(FileRecord old, FileRecord uploaded, bool isOldKept) =>
         uploaded with
         {
@@ -101,8 +101,8 @@ internal static class RewriteRules
             ),
         };
 
-    /// <summary>The file after an update in place.</summary>
-    /// <param name="left">The replicas that it has left behind.</param>
+    /// <summary>Returns the file record after an in-place update.</summary>
+    /// <param name="left">The locations that missed the update.</param>
     public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x, ImmutableArray<FsId> left) =>
         Marked(file, open, x.Size) with
         {

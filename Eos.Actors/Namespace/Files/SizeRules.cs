@@ -5,14 +5,14 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>How large the files of a directory are: `sys.forced.minsize` and `maxsize`, in bytes.</summary>
+/// <summary>Enforces a directory's <c>sys.forced.minsize</c> and <c>sys.forced.maxsize</c>, in bytes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SizeRules
 {
     private const string MinSizeKey = "sys.forced.minsize";
     private const string MaxSizeKey = "sys.forced.maxsize";
 
-    /// <summary>What is against a file of this size; null: nothing.</summary>
+    /// <summary>Returns an error if the size is outside the directory's limits, or null.</summary>
     public static Refusal? Against(IReadOnlyDictionary<string, string> attributes, ulong size) =>
         size > Largest(attributes)
             ? new Refusal(
@@ -29,7 +29,7 @@ public static class SizeRules
     internal static ulong Smallest(IReadOnlyDictionary<string, string> attributes) =>
         Number(attributes, MinSizeKey) ?? 0;
 
-    /// <summary>The attributes of a directory of parts. Only the finished file must have the minimum size.</summary>
+    /// <summary>Lifts the minimum size for multipart upload parts. Only the finished file must meet it.</summary>
     internal static ImmutableSortedDictionary<string, string> ForParts(
         ImmutableSortedDictionary<string, string> attributes
     ) =>
@@ -37,7 +37,7 @@ public static class SizeRules
             ? attributes.SetItem(MinSizeKey, "0")
             : attributes.Remove(MinSizeKey);
 
-    /// <summary>Why a directory may not have this attribute; null: it may.</summary>
+    /// <summary>Returns an error if the attribute is a size limit with an invalid value, or null.</summary>
     public static Refusal? Check(string key, string value) =>
         key is MinSizeKey or MaxSizeKey
         && !ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)

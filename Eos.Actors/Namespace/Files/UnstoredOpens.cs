@@ -8,13 +8,13 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The opens of small files of one activation of a directory. They are answered at once, and their events go to the
-/// journal together with the next ones. So an upload takes one commit.
+/// Buffers the opens of small files in one activation of a directory. An open is answered at once and stored with the
+/// next events, so an upload needs one journal write.
 /// </summary>
 /// <remarks>
-/// Such an open is lost if the activation dies first. Its answer has a receipt, which the commit brings back: the next
-/// activation then takes the open up again. It may do so only if nobody has been told to drop the bytes. So the journal
-/// must have ended where the receipt says, and whoever tells that of an unknown open makes the journal longer first.
+/// A buffered open is lost if the activation fails. The commit returns the open's receipt, so the next activation can
+/// restore the open, provided that no filesystem was told to drop the data. The journal must therefore end where the
+/// receipt says, and an activation appends to it before reporting an open as unknown.
 /// </remarks>
 internal sealed class UnstoredOpens(long recoveredAt)
 {
@@ -31,18 +31,18 @@ internal sealed class UnstoredOpens(long recoveredAt)
         r => new Receipt(r.Part(1, EntryShapes.Open), (long)r.UInt(2))
     );
 
-    /// <summary>Opens with receipts that fit this activation, and of which it has the truth.</summary>
+    /// <summary>The opens with a receipt valid for this activation that it has granted or restored.</summary>
     private readonly HashSet<OpenId> _known = [];
 
-    /// <summary>Unknown opens that filesystems have asked about. They may have dropped the bytes.</summary>
+    /// <summary>The opens reported to filesystems as unknown, whose data may have been dropped.</summary>
     private readonly HashSet<OpenId> _disowned = [];
     private List<object> _waiting = [];
     private long _given;
 
-    /// <summary>The directory's state is ahead of all that the journal was given.</summary>
+    /// <summary>Whether buffered events are waiting, so that the state is ahead of the journal.</summary>
     public bool AreWaiting => _waiting.Count > 0;
 
-    /// <summary>What <see cref="DirectoryRules"/> decide, with receipts. Changes nothing.</summary>
+    /// <summary>Decides like <see cref="DirectoryRules"/>, but with receipts. Has no side effects.</summary>
     public Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch
         {
@@ -53,8 +53,8 @@ internal sealed class UnstoredOpens(long recoveredAt)
             _ => DirectoryRules.Decide(s, message, facts),
         };
 
-    /// <summary>The turn counts. Returns what the journal gets now.</summary>
-    /// <param name="events">Of the decision, as they are stored.</param>
+    /// <summary>Records an accepted decision and returns the events to write to the journal now.</summary>
+    /// <param name="events">The decision's events in their stored form.</param>
     public List<object> Take(object message, Decision decision, List<object> events)
     {
         switch (message, decision.Reply)
@@ -80,7 +80,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
         return TakeAll(events);
     }
 
-    /// <summary>What waits, and these events behind it.</summary>
+    /// <summary>Empties the buffer and returns its events followed by the given ones.</summary>
     public List<object> TakeAll(List<object> events)
     {
         if (AreWaiting)
@@ -99,7 +99,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
             .Where(judged => judged.Second == FstProtocol.Ownership.Unknown)
             .Select(judged => judged.First.Open);
 
-    /// <summary>Decides as if the open had come just now.</summary>
+    /// <summary>Restores a lost open and decides on its commit as if the open had just arrived.</summary>
     private static Decision TakeUp(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         var opened = new OpenStored(new Stamp(open.Id.Op, 0, facts.Now), open);
@@ -107,7 +107,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
         return decision.Events.IsEmpty ? decision : decision with { Events = decision.Events.Insert(0, opened) };
     }
 
-    /// <summary>The rights were judged by what has the name now, so a lost open may replace nothing else.</summary>
+    /// <summary>Grants an open with a receipt that is valid only for the entry whose rights were checked.</summary>
     private Decision WithReceipt(DirectoryState s, OpenFile c, Facts facts)
     {
         var decision = DirectoryRules.Decide(s, c, facts);
@@ -126,7 +126,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
         return decision with { Reply = opened with { Receipt = receipt } };
     }
 
-    /// <summary>The open that an earlier activation has granted and not stored; null: the commit has no such.</summary>
+    /// <summary>Returns the commit's open if an earlier activation granted but never stored it, or null.</summary>
     private OpenRecord? FindLost(DirectoryState s, FstProtocol.CommitFile c)
     {
         if (c.Receipt.Length == 0 || s.Life != Life.Live || s.Opens.ContainsKey(c.Open))
@@ -149,6 +149,6 @@ internal sealed class UnstoredOpens(long recoveredAt)
             : decision;
     }
 
-    /// <param name="After">The number of the last event that was stored when the open was answered.</param>
+    /// <param name="After">The sequence number of the last event stored before the open was answered.</param>
     private sealed record Receipt(OpenRecord Open, long After);
 }

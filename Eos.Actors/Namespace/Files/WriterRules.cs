@@ -4,10 +4,10 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>A write wins over what a service does to its file.</summary>
+/// <summary>Gives client writes priority over background services that act on the same file.</summary>
 internal static class WriterRules
 {
-    /// <summary>The open of that name, unless it updates a file that has the name no more: that can't commit.</summary>
+    /// <summary>Returns the name's current open, or null if none or if the file it updates has moved.</summary>
     public static OpenRecord? FindOpen(DirectoryState s, string name)
     {
         if (!s.Current.TryGetValue(name, out var id))
@@ -16,10 +16,10 @@ internal static class WriterRules
         return open.Plan.Updates is null || (s.Entries.Find(name) as FileEntry)?.File.Id == open.File ? open : null;
     }
 
-    /// <summary>An upload or update of that name has begun, and has not ended.</summary>
+    /// <summary>Checks whether an upload or update of the name is in progress.</summary>
     public static bool IsBeingWritten(DirectoryState s, string name) => FindOpen(s, name) is { Plan.Converts: null };
 
-    /// <param name="judged">The open whose bytes the file had when the service chose it; null: no service has.</param>
+    /// <param name="judged">The file's open id when a service selected it, or null if no service did.</param>
     public static Refusal? ValidateRemoving(DirectoryState s, string name, FileRecord file, OpenId? judged) =>
         judged is not null && (file.Open != judged || IsBeingWritten(s, name))
             ? new Refusal(Errno.Busy, $"'{name}' is being written")

@@ -9,19 +9,18 @@ using static Eos.Namespace.IdProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Gives away blocks of numbers: one actor of the cluster, entity `ids` of the shard type `ids`. A block is given when
-/// it is stored as given. A question that is repeated, as all are while nodes start, gets the block that it got before,
-/// as long as this actor lives.
+/// Allocates blocks of ids as a single entity in the cluster. A block is persisted before it is returned. Retried
+/// requests, which are common while nodes start, get the same block until this actor stops.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IdAllocator : ReceivePersistentActor
 {
-    /// <summary>Shard type, entity and persistence id: never changes.</summary>
+    /// <summary>The shard type, entity id and persistence id. Must never change.</summary>
     public const string Name = "ids";
 
     private const long SnapshotEvery = 100;
 
-    /// <summary>Questions whose blocks are remembered: some for each gateway.</summary>
+    /// <summary>The max number of requests whose blocks are remembered for retries, across all gateways.</summary>
     private const int MaxRemembered = 1000;
 
     private readonly Dictionary<OpId, BlockTaken> _given = [];
@@ -34,7 +33,7 @@ public sealed class IdAllocator : ReceivePersistentActor
     public IdAllocator()
         : this(() => 0) { }
 
-    /// <param name="findLowest">Gives the lowest id that may be used, or null while that is not known.</param>
+    /// <param name="findLowest">Returns the lowest id that may be used, or null if not yet known.</param>
     public IdAllocator(Func<ulong?> findLowest)
     {
         _findLowest = findLowest;
@@ -60,10 +59,10 @@ public sealed class IdAllocator : ReceivePersistentActor
 
     internal static Props Props(Func<ulong?> findLowest) => Akka.Actor.Props.Create(() => new IdAllocator(findLowest));
 
-    /// <summary>A number that was not stored as given would be given twice.</summary>
+    /// <summary>Stops the actor, because a block that was not persisted could be allocated twice.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Context.Stop(Self);
 
-    /// <summary>A restart would reuse the numbers of events that are under way.</summary>
+    /// <summary>Stops instead: a restart would reuse the sequence numbers of events in flight.</summary>
     protected override void PreRestart(Exception reason, object message)
     {
         base.PreRestart(reason, message);
@@ -75,12 +74,12 @@ public sealed class IdAllocator : ReceivePersistentActor
         var asker = Sender;
         if (_given.TryGetValue(c.Op, out var earlier))
         {
-            DeferAsync(earlier, asker.Tell); // it may not be stored yet
+            DeferAsync(earlier, asker.Tell); // The block may not be persisted yet.
             return;
         }
         _lowest ??= _findLowest();
         if (_lowest is not { } lowest)
-            return; // the question is repeated
+            return; // The sender retries.
         var first = Math.Max(_state.Next[c.Counter], lowest);
         var granted = new BlockGranted(c.Counter, first + c.Count);
         var taken = new BlockTaken(c.Counter, first, c.Count, c.Op);
@@ -94,7 +93,7 @@ public sealed class IdAllocator : ReceivePersistentActor
         });
     }
 
-    /// <summary>Numbers up to there are in use already, and are not given away.</summary>
+    /// <summary>Marks all ids up to the given one as used, so that they are never allocated.</summary>
     private void GrantUpTo(Reserve c)
     {
         var asker = Sender;

@@ -5,50 +5,46 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Numbers for files and directories, in blocks, unique for ever. A gateway asks for a block before it needs one, and
-/// again under the same id until it is answered. A block that was granted and never arrived is lost, which costs
-/// nothing but numbers.
+/// Defines the messages for allocating blocks of file and directory ids, which are never reused. A gateway requests a
+/// block ahead of need and retries with the same operation id. A lost reply wastes only the ids in its block.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class IdProtocol
 {
-    /// <summary>Which counter. Append only.</summary>
+    /// <summary>Identifies an id counter. Values may only be appended.</summary>
     public enum Counter
     {
         File = 1,
         Directory = 2,
     }
 
-    // commands
+    // Commands.
 
     /// <summary>
-    /// Asks for a block of <paramref name="Count"/> numbers. A repetition may be answered with the same block or
-    /// another one.
+    /// Requests a block of <paramref name="Count"/> ids. A retry may return the same block or a new one.
     /// </summary>
     public sealed record TakeBlock(Counter Counter, uint Count, OpId Op);
 
-    /// <summary>
-    /// Numbers up to this one are not given any more, whether or not they were. Answered <see cref="Reserved"/>.
-    /// </summary>
+    /// <summary>Excludes all ids up to <c>UpTo</c> from allocation. The reply is <see cref="Reserved"/>.</summary>
     public sealed record Reserve(Counter Counter, ulong UpTo, OpId Op);
 
-    // replies
+    // Replies.
 
     public sealed record Reserved(Counter Counter, ulong UpTo, OpId Op);
 
     public sealed record BlockTaken(Counter Counter, ulong First, uint Count, OpId Op);
 
-    // events
+    // Events.
 
-    /// <summary>All numbers below <paramref name="Next"/> have been given away.</summary>
+    /// <summary>Records that all ids below <paramref name="Next"/> are allocated.</summary>
     public sealed record BlockGranted(Counter Counter, ulong Next);
 
-    // state
+    // State.
 
-    /// <summary>The next free number of each counter: also the snapshot.</summary>
+    /// <summary>The allocator's state and snapshot: the next free id of each counter.</summary>
     public sealed record IdState(ImmutableSortedDictionary<Counter, ulong> Next)
     {
-        /// <summary>Files begin at 1; directory 1 is the root.</summary>
+        /// <summary>The initial state. File ids start at 1, and directory 1 is the root.</summary>
         public static readonly IdState Empty = new(
             ImmutableSortedDictionary<Counter, ulong>
                 .Empty.Add(Counter.File, 1)

@@ -5,7 +5,7 @@ using static Eos.Namespace.IdProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of the allocator of numbers.</summary>
+/// <summary>Serializes the messages, events and snapshots of the id allocator.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class IdWire
 {

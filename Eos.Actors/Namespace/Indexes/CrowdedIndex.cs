@@ -6,16 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Lists the files that have too many copies on one node, in the commit that puts them there. Pure.
-/// </summary>
+/// <summary>Indexes files with too many copies on one node, in the commit that places them. Pure.</summary>
 /// <remarks>
-/// Unlike those of <see cref="IndexRules"/>, these rows depend on a view. So readers judge each file again, and a row
-/// that is out of date does no harm.
+/// Unlike the rows of <see cref="IndexRules"/>, these rows depend on a cluster view. Readers therefore recheck each
+/// file, and a stale row is harmless.
 /// </remarks>
 internal static class CrowdedIndex
 {
-    /// <summary>Adds the changes of this index to the other changes of an event.</summary>
     public static ImmutableArray<IndexOp> AddChanges(
         ImmutableArray<IndexOp> changes,
         DirectoryState before,

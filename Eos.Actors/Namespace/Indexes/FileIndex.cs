@@ -4,18 +4,18 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Finds files by their numbers, in the rows that the group's journal keeps of directories.</summary>
+/// <summary>Finds files by id in the indexes that the metadata store keeps with directory journals.</summary>
 internal static class FileIndex
 {
     /// <summary>
-    /// Directories persist in the group, whose journal keeps rows of indexes. Without a group there are none, and
-    /// nothing is found by its number.
+    /// Returns the directory that holds the file, or null if it is not indexed. Without a metadata store there is no
+    /// index.
     /// </summary>
-    /// <exception cref="EosException">EAGAIN: the group does not answer.</exception>
+    /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public static Task<DirectoryId?> OwnerOf(KvClient client, FileId file, TimeSpan within) =>
         OwnerOf(scan => client.LookAsync(scan, within), file);
 
-    /// <summary>The same by another route to the index.</summary>
+    /// <summary>Returns the directory that holds the file, reading the index through <c>look</c>.</summary>
     public static Task<DirectoryId?> OwnerOf(Func<ScanIndex, Task<IAnswer>> look, FileId file) =>
         FindAsync(look, NamespaceIndex.Files, NamespaceIndex.Key(file));
 
@@ -30,8 +30,8 @@ internal static class FileIndex
                 : NamespaceIndex.DirectoryOf(rows[0].Value.Span)
             : throw new EosException(Errno.TryAgain, "the group does not answer");
 
-    /// <summary>Files from one number to another that the index has on a filesystem.</summary>
-    /// <remarks>Among many filesystems each has few of the numbers, so the pages begin small.</remarks>
+    /// <summary>Returns the files in an id range that the index lists on a filesystem.</summary>
+    /// <remarks>Pages start small, because each of many filesystems has few of the ids.</remarks>
     public static async Task<IReadOnlySet<FileId>> FilesOn(
         Func<ScanIndex, Task<IAnswer>> look,
         FsId fs,

@@ -5,7 +5,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Asks for files by their numbers, at most <see cref="Max"/>. Answered <see cref="FilesFound"/>.</summary>
+/// <summary>Looks up at most <see cref="Max"/> files by id. The reply is <see cref="FilesFound"/>.</summary>
 internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArray<FileId> Files) : ISleepQuery
 {
     public const int Max = 32;
@@ -30,10 +30,10 @@ internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArra
         };
 }
 
-/// <param name="Files">Those that are here, without their attributes.</param>
+/// <param name="Files">The requested files that are in the directory, without their attributes.</param>
 internal sealed record FilesFound(DirectoryId Directory, OpId Op, ImmutableArray<FileEntry> Files) : IReply;
 
-/// <summary>The bytes of <see cref="LookupFiles"/>.</summary>
+/// <summary>Serializes <see cref="LookupFiles"/> and its reply.</summary>
 internal static class FileLookupWire
 {
     public static IEnumerable<Manifest> Manifests =>

@@ -8,17 +8,15 @@ using static Eos.Namespace.NamespaceIndex;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Which rows of the indexes an event changes: the difference between the rows of what it touches (
-/// <see cref="IEvent.TouchedIn"/>) before and after it.
+/// Computes an event's index changes by comparing the rows of everything it touches (<see cref="IEvent.TouchedIn"/>)
+/// before and after the event.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class IndexRules
 {
     private readonly record struct Row(string Index, byte[] Key, byte[] Value);
 
-    /// <summary>
-    /// Rows are the same if index and key are, or if their values are too. An event may have thousands.
-    /// </summary>
+    /// <summary>Compares and hashes rows by index and key, and optionally value. An event may have thousands.</summary>
     private sealed class SameRow(bool withValue) : IEqualityComparer<Row>
     {
         public static readonly SameRow OfKey = new(withValue: false);
@@ -37,11 +35,11 @@ public static class IndexRules
         }
     }
 
-    /// <summary>Deletions and settings that turn the rows of one state into those of the next.</summary>
+    /// <summary>Returns the index operations that turn the rows of one state into those of the next.</summary>
     public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after) =>
         Changes(before, e, after, Levels.OfThisBuild.Formats.Highest);
 
-    /// <param name="format">Earlier releases would never delete the rows of files in the outbox.</param>
+    /// <param name="format">Outbox files get rows only in newer formats; older releases never delete them.</param>
     internal static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after, int format)
     {
         var touched = e.TouchedIn(before);
@@ -52,7 +50,7 @@ public static class IndexRules
         if (touched == Touched.Nothing || IsWithoutRows(touched, before, after))
             return touched.Ghosts;
 
-        // a file that loses its name may wait for its replicas to be deleted, and that has rows too
+        // A removed file also has rows while its replicas wait for deletion.
         var files = touched.Detached.ToBuilder();
         foreach (var name in touched.Names)
         {
@@ -70,7 +68,7 @@ public static class IndexRules
                 .Where(n => !ReferenceEquals(before.Outbox.GetValueOrDefault(n), after.Outbox.GetValueOrDefault(n))),
         ];
 
-    /// <summary>An event that leaves the entries as they are has touched them in vain.</summary>
+    /// <summary>Checks whether the event left everything that has index rows unchanged.</summary>
     private static bool IsWithoutRows(Touched touched, DirectoryState before, DirectoryState after) =>
         touched.Detached.IsEmpty
         && touched.Moves.IsEmpty
@@ -92,7 +90,7 @@ public static class IndexRules
         return deletions.Concat(settings);
     }
 
-    /// <summary>All rows that a directory is worth. O(entries).</summary>
+    /// <summary>Returns all index rows of a directory. O(entries).</summary>
     public static IEnumerable<IndexOp> RowsOf(DirectoryState s)
     {
         if (s.Self is null)
@@ -108,7 +106,6 @@ public static class IndexRules
         return RowsOf(s, everything).Select(row => new IndexOp(row.Index, row.Key, IndexChange.Set, row.Value, 0));
     }
 
-    /// <summary>All rows that one entry of a directory is worth.</summary>
     public static IEnumerable<(string Index, byte[] Key, byte[] Value)> RowsOf(
         DirectoryId directory,
         DirectoryEntry entry
@@ -135,7 +132,6 @@ public static class IndexRules
 
     private static bool HasHomeRow(FileEntry file) => HardLinkRules.IsShared(file) && SharedNames.HasAway(file.File);
 
-    /// <summary>The rows of these things in one state of the directory.</summary>
     private static List<Row> RowsOf(DirectoryState s, Touched touched)
     {
         var rows = new List<Row>();
@@ -156,7 +152,7 @@ public static class IndexRules
         return rows;
     }
 
-    /// <summary>A file without a name here, and its replicas that wait to be deleted.</summary>
+    /// <summary>Returns the rows of a detached file and of its replicas that wait for deletion.</summary>
     private static IEnumerable<Row> DetachedRows(DirectoryState s, DirectoryId self, FileId file)
     {
         if (s.Detached.Find(DirectoryState.DetachedKey(file)) is not null)
@@ -168,7 +164,7 @@ public static class IndexRules
         }
     }
 
-    /// <summary>What has left for another directory is found there, until that one says so itself.</summary>
+    /// <summary>Returns rows that point a moved entry to its target, until the target writes its own.</summary>
     private static IEnumerable<Row> MoveRows(DirectoryState s, OpId op)
     {
         if (!s.Moves.TryGetValue(op, out var move) || !move.HasRows)
@@ -185,7 +181,7 @@ public static class IndexRules
             yield return new Row(Replicas, Key(fs, file.Id), Key(move.Target));
     }
 
-    /// <summary>A file on its way to the bin or its versions has no name, but a drain must see it.</summary>
+    /// <summary>Returns the rows of a file in the outbox, which has no name but must be found by drains.</summary>
     private static IEnumerable<Row> HandoverRows(DirectoryState s, DirectoryId self, ulong number)
     {
         if (s.Outbox.GetValueOrDefault(number)?.File is not { Content.Locations.IsEmpty: false } file)
@@ -195,7 +191,7 @@ public static class IndexRules
             yield return new Row(Replicas, Key(fs, file.Id), Key(self));
     }
 
-    /// <summary>What a directory is listed for itself.</summary>
+    /// <summary>Returns the rows that list the directory itself as due or as a quota node.</summary>
     private static IEnumerable<Row> OwnRows(DirectoryState s)
     {
         if (s.Totals.IsDue || !s.Outbox.IsEmpty)

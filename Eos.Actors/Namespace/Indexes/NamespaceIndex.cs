@@ -37,14 +37,14 @@ public static class NamespaceIndex
     public const string Due = "due";
     public const string QuotaNodes = "quota";
 
-    /// <summary>A directory and a name there.</summary>
+    /// <summary>The position of an entry: its directory and name.</summary>
     public readonly record struct Spot(DirectoryId Directory, string Name);
 
     public static byte[] Key(FileId file) => Number(file.Value);
 
     public static byte[] Key(DirectoryId directory) => Number(directory.Value);
 
-    /// <summary>Also what all keys of replicas on that filesystem begin with, if no file is given.</summary>
+    /// <summary>Returns a replica's key or, without a file, the prefix of all keys of the filesystem.</summary>
     public static byte[] Key(FsId fs, FileId? file = null)
     {
         var key = new byte[file is null ? 4 : 12];
@@ -55,7 +55,7 @@ public static class NamespaceIndex
     }
 
     /// <summary>
-    /// The key in <see cref="Degraded"/>: how many places the file can lose and one, then its number.
+    /// Returns the key in <see cref="Degraded"/>: the number of spare locations plus one, then the file id.
     /// </summary>
     internal static byte[] DegradedKey(FileRecord file)
     {
@@ -63,10 +63,10 @@ public static class NamespaceIndex
         return [(byte)Math.Min(redundancy, byte.MaxValue), .. Key(file.Id)];
     }
 
-    /// <summary>Decodes a <see cref="DegradedKey"/>. The result is -1 for a file that is unreadable.</summary>
+    /// <summary>Returns the spare locations in a <see cref="DegradedKey"/>, or -1 for an unreadable file.</summary>
     internal static int SpareLocationsOf(ReadOnlySpan<byte> degradedKey) => degradedKey[0] - 1;
 
-    /// <summary>The slash keeps one key from being the beginning of another.</summary>
+    /// <summary>Returns the key of a hidden name. The slash keeps one key from being a prefix of another.</summary>
     internal static byte[] HomeKey(string hidden) => Encoding.UTF8.GetBytes($"{hidden}/");
 
     public static byte[] Value(Spot spot)
@@ -81,13 +81,13 @@ public static class NamespaceIndex
 
     public static DirectoryId DirectoryOf(ReadOnlySpan<byte> value) => new(BinaryPrimitives.ReadUInt64BigEndian(value));
 
-    /// <summary>The file that a key of <see cref="Replicas"/> or <see cref="Unlinked"/> names.</summary>
+    /// <summary>Returns the file id in a key of <see cref="Replicas"/> or <see cref="Unlinked"/>.</summary>
     public static FileId FileOf(ReadOnlySpan<byte> key) => new(BinaryPrimitives.ReadUInt64BigEndian(key[4..]));
 
-    /// <summary>The filesystem that such a key names.</summary>
+    /// <summary>Returns the fsid in a key of <see cref="Replicas"/> or <see cref="Unlinked"/>.</summary>
     public static FsId FsOf(ReadOnlySpan<byte> key) => new(BinaryPrimitives.ReadUInt32BigEndian(key));
 
-    /// <summary>A row of <see cref="Files"/>, <see cref="Directories"/> or <see cref="Replicas"/> in words.</summary>
+    /// <summary>Formats a row of the file, directory, stripe or replica index for display.</summary>
     public static string Describe(string index, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         index switch
         {

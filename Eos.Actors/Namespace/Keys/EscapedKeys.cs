@@ -4,8 +4,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// An object is stored under an escaped name while a directory or link has the name of its key. It gets the name when
-/// that is free, by whatever command, so that one key never has two entries.
+/// Renames an S3 object from its escaped name back to its plain name once the directory or link that had the name is
+/// gone. This applies to every command, so one key never has two entries.
 /// </summary>
 internal static class EscapedKeys
 {
@@ -38,7 +38,7 @@ internal static class EscapedKeys
         {
             null => decision.And(new EntryRenamed(stamp, escaped.Name, name)),
 
-            // The object was stored over a hard link, whose last name has become a file again.
+            // The object had replaced a hard link, which has now turned back into a plain file as the last name.
             FileEntry { File.IsLink: false } older
                 when HardLinkRules.FindLink(s, name) is { } link
                     && s.Entries.Find(link.Link) is FileEntry shared
@@ -47,7 +47,7 @@ internal static class EscapedKeys
                 older
             ),
 
-            // A file has replaced a link, and with it the object of its key.
+            // The file that replaced the link also replaces the object with the same key.
             FileEntry { File.IsLink: false } => KeyHistory.NameToKeep(after, escaped, null) is { } version
                 ? decision.And(new EntryRenamed(stamp, escaped.Name, version))
                 : Delete(decision.And(new FileRemoved(stamp, escaped.Name)), escaped),

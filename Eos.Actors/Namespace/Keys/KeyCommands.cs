@@ -7,17 +7,17 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What a directory is asked about the keys of S3 in it. A name here is the last part of a key.</summary>
+/// <summary>Defines a directory's commands and queries for S3 keys. A name is the last component of a key.</summary>
 internal static class KeyCommands
 {
-    /// <param name="Marker">The id of a delete marker, if one is made, or that of the copy to preserve.</param>
+    /// <param name="Marker">The file id of a new delete marker, or of the copy to preserve.</param>
     public sealed record AlterKey(DirectoryId Directory, Call Call, string Name, KeyChange Change, FileId Marker)
         : IFileCommand
     {
-        /// <summary>What becomes of a file that is replaced in a bucket without versions; null: it goes.</summary>
+        /// <summary>Where a replaced file goes in an unversioned bucket, or null if it is deleted.</summary>
         public Displacement? Displaces { get; init; }
 
-        /// <summary>The file of the hard link that a copy replaces. Null: there is none.</summary>
+        /// <summary>The target of the hard link that a copy replaces, or null if there is none.</summary>
         public FileRecord? Shared { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
@@ -29,7 +29,7 @@ internal static class KeyCommands
     }
 
     /// <summary>
-    /// Makes a sub-directory. A file of that name keeps its key under another name. Answered <see cref="ChildMade"/>.
+    /// Creates a sub-directory, escaping the name of a conflicting file. The reply is <see cref="ChildMade"/>.
     /// </summary>
     /// <param name="Note">The value of <see cref="ObjectAttributes.Folder"/>.</param>
     public sealed record MakeFolder(DirectoryId Directory, Call Call, string Name, DirectoryId Child, string Note)
@@ -42,8 +42,8 @@ internal static class KeyCommands
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => KeyRules.MakeFolder(directory, this, facts);
     }
 
-    /// <summary>Answered <see cref="Found"/>.</summary>
-    /// <param name="Version">Empty: the latest.</param>
+    /// <summary>Looks up one version of a key. The reply is <see cref="Found"/>.</summary>
+    /// <param name="Version">The version id, or empty for the latest version.</param>
     public sealed record LookupKey(DirectoryId Directory, OpId Op, string Name, string Version) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [Name];
@@ -59,7 +59,7 @@ internal static class KeyCommands
             );
     }
 
-    /// <summary>Answered <see cref="KeyPage"/>.</summary>
+    /// <summary>Lists a range of keys. The reply is <see cref="KeyPage"/>.</summary>
     public sealed record ReadKeys(DirectoryId Directory, OpId Op, KeyRange Range) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => directory.Prepared.Keys;
@@ -67,7 +67,7 @@ internal static class KeyCommands
         IReply IQuery.Answer(DirectoryState directory) => KeyOrder.ReadPage(directory, this);
     }
 
-    /// <summary>The key of a sub-directory is its name and a slash.</summary>
+    /// <summary>A page of keys. The key of a sub-directory is its name followed by a slash.</summary>
     public sealed record KeyPage(
         DirectoryId Directory,
         OpId Op,

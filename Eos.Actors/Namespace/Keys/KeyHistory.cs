@@ -6,16 +6,16 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What a file protocol writes in a versioned bucket becomes a version of its key, and what it replaces stays as an
-/// earlier one. The rules of the bucket are null outside of one, and before format 5.
+/// Maintains S3 versions when a file protocol writes in a versioned bucket: the new file becomes a version, and the
+/// replaced one is kept. The bucket rules are null outside such a bucket and before format 5.
 /// </summary>
 internal static class KeyHistory
 {
-    /// <summary>Whether the entry is the current version of a key, and stays when it is replaced or removed.</summary>
+    /// <summary>Checks whether the entry is kept as an S3 version when it is replaced or removed.</summary>
     public static bool IsKept(FileEntry entry, BucketRules? bucket) =>
         HasKey(entry) && (bucket is { IsEnabled: true } || !entry.File.IsNullVersion());
 
-    /// <summary>The name under which a replaced file stays. Null: it does not stay.</summary>
+    /// <summary>Returns the version name under which a replaced file is kept, or null if it is not kept.</summary>
     public static string? NameToKeep(DirectoryState s, FileEntry replaced, BucketRules? bucket)
     {
         if (!IsKept(replaced, bucket) || (bucket is null && !IsInBucket(s)))
@@ -26,9 +26,9 @@ internal static class KeyHistory
     }
 
     /// <summary>
-    /// Adds the steps that keep the old file and make the new one a version, to a decision that stores a name.
+    /// Extends a decision that stores a file, so that the old file is kept and the new one becomes a version.
     /// </summary>
-    /// <param name="keepsOld">False: the old file is only a placeholder.</param>
+    /// <param name="keepsOld">False if the old file is only a placeholder.</param>
     public static Decision Keep(
         DirectoryState s,
         string name,
@@ -41,7 +41,7 @@ internal static class KeyHistory
         if (version is null && bucket is null)
             return storing;
 
-        // The successor inherits from the file that it replaces, so its record is made before that is moved aside.
+        // The new file inherits from the file that it replaces, so build its record before renaming the old one.
         var after = storing.Events.Aggregate(s, (state, e) => state.Apply(e));
         if (after.Entries.Find(name) is not FileEntry successor)
             return storing;
@@ -60,7 +60,7 @@ internal static class KeyHistory
         return storing with { Events = events.Add(new FileMade(first.Stamp, name, file)) };
     }
 
-    /// <summary>Adds the steps that make a new version of a file that a decision changes in place.</summary>
+    /// <summary>Extends a decision that updates a file in place, so that the file gets a new version id.</summary>
     public static Decision KeepUpdated(DirectoryState s, FileEntry old, Decision updating, BucketRules bucket)
     {
         var stamp = updating.Events[0].Stamp;
@@ -71,13 +71,13 @@ internal static class KeyHistory
     }
 
     /// <summary>
-    /// The steps by which a staged copy of the current version takes its place in the history, with its version id.
+    /// Returns the events that put a staged copy of the current version into the history under that version's id, or
+    /// null if the copy is missing or has different contents.
     /// </summary>
-    /// <returns>Null: the copy is gone, or has other contents.</returns>
     public static ImmutableArray<IEvent>? Preserve(DirectoryState s, FileEntry current, FileId copy, Stamp stamp) =>
         TakeCopy(s, current.File, copy, KeyOf(s, current.Name).NextVersions().First, stamp);
 
-    /// <summary>The same steps for a copy of any file, which gets that name.</summary>
+    /// <summary>Like <see cref="Preserve"/>, but for a copy of any file, which gets the given name.</summary>
     public static ImmutableArray<IEvent>? TakeCopy(
         DirectoryState s,
         FileRecord file,
@@ -107,9 +107,9 @@ internal static class KeyHistory
     }
 
     /// <summary>
-    /// With versioning suspended, the file is the null version. If the history has that already, the file gets an id
-    /// instead, because only S3 destroys versions. So does a file whose own id names its earlier contents. An empty
-    /// file is not retained: programs make one before they write.
+    /// Sets a file's version id and retention. With versioning suspended the file becomes the null version, unless the
+    /// history has one (only S3 may destroy versions) or the file's own id names its earlier contents. Empty files get
+    /// no retention, because applications create them before writing.
     /// </summary>
     private static FileRecord AsVersion(DirectoryState s, FileEntry entry, string id, BucketRules? bucket)
     {
@@ -132,9 +132,7 @@ internal static class KeyHistory
         && EntryRoles.OfName(entry.Name).HasKey()
         && !entry.Name.Contains(ObjectNames.BeforeRank);
 
-    /// <summary>
-    /// Traces of S3 decide where the gateway says nothing. A file that has left its bucket leaves no versions.
-    /// </summary>
+    /// <summary>Detects a bucket by S3 metadata if no rules were sent. Outside one, no version is kept.</summary>
     private static bool IsInBucket(DirectoryState s) =>
         BucketRules.HasVersioning(s.Self!)
         || s.Self!.Attributes.ContainsKey(ObjectAttributes.Folder)

@@ -6,14 +6,14 @@ using static Eos.Namespace.KeyCommands;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The entries of a directory in the order of their keys. That is not the order of names: some have a prefix, and the
+/// Lists a directory's entries in S3 key order. This differs from name order, because some names have a prefix and the
 /// key of a sub-directory ends with a slash.
 /// </summary>
 internal static class KeyOrder
 {
     public const int MaxRows = 1001;
 
-    /// <summary>About the bytes of the rows of one answer.</summary>
+    /// <summary>The approximate max size of the rows in one reply, in bytes.</summary>
     public const int MaxWeight = EntryPages.MaxAnswer;
 
     private const int Step = 64;
@@ -37,7 +37,7 @@ internal static class KeyOrder
     public static int WeightOf(KeyRow row) =>
         128 + row.Key.Length + (row.File?.Attributes.Sum(one => one.Key.Length + one.Value.Length) ?? 0);
 
-    /// <summary>The entries whose names are a prefix and a rest that is not before <paramref name="from"/>.</summary>
+    /// <summary>Returns the entries with a prefix, starting at the suffix <paramref name="from"/>.</summary>
     public static IEnumerable<(string Name, DirectoryEntry Entry)> Scan(DirectoryState s, string prefix, string from)
     {
         var after = prefix + from;
@@ -81,8 +81,8 @@ internal static class KeyOrder
     }
 
     /// <summary>
-    /// The client may have removed the last version that it was given. Then the marker tells the one after it. Failing
-    /// that, file ids tell the age.
+    /// Skips the versions that were already listed. If the client has removed the last one, resumes at the next version
+    /// named in the marker or, failing that, by file id.
     /// </summary>
     private static IEnumerable<KeyRow> Resume(IEnumerable<KeyRow> rows, StoredKey key, KeyRange range)
     {
@@ -106,7 +106,7 @@ internal static class KeyOrder
             rows.SkipWhile(row => row.Key == range.From && row.File is { } file && wasListed(file));
     }
 
-    /// <summary>Leaps over the reserved names.</summary>
+    /// <summary>Returns the entries in name order, skipping the reserved names.</summary>
     private static IEnumerable<(string Name, DirectoryEntry Entry)> PlainEntries(DirectoryState s, string from)
     {
         const string pastReserved = ".sys/";
@@ -116,7 +116,7 @@ internal static class KeyOrder
         return before.Concat(Scan(s, "", IsBefore(from, pastReserved) ? pastReserved : from));
     }
 
-    /// <summary>The folder `a` waits until `a.txt` has passed, also where the scan begins between them.</summary>
+    /// <summary>Sorts the folder key "a/" after "a.txt", even if the scan starts between the two.</summary>
     private static IEnumerable<KeyRow> WithFolders(
         DirectoryState s,
         string prefix,
@@ -160,7 +160,7 @@ internal static class KeyOrder
         where one.Entry is FileEntry && name is not null && !IsBefore(name, @from)
         select new KeyRow(name, ((FileEntry)one.Entry).File.ForListing(), IsLatest: false);
 
-    /// <summary>A delete marker is the latest version if nothing of its key comes before it.</summary>
+    /// <summary>Marks a delete marker as the latest version if it is the first row of its key.</summary>
     private static IEnumerable<KeyRow> MarkLatest(IEnumerable<KeyRow> rows)
     {
         string? last = null;
@@ -176,7 +176,7 @@ internal static class KeyOrder
             ? new KeyRow(name + '/', null, IsLatest: false) { Folder = child.Id }
             : new KeyRow(name, ((FileEntry)entry).File.ForListing(), IsLatest: true);
 
-    /// <summary>Of rows with one key, those of the first come first.</summary>
+    /// <summary>Merges two sorted sequences. For equal keys, the rows of <c>first</c> come first.</summary>
     private static IEnumerable<KeyRow> Merge(IEnumerable<KeyRow> first, IEnumerable<KeyRow> second)
     {
         using var other = second.GetEnumerator();

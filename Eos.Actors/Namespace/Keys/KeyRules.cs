@@ -8,10 +8,10 @@ using static Eos.Namespace.KeyCommands;
 
 namespace Eos.Namespace;
 
-/// <summary>How keys of S3 change. Each change is a few ordinary events, which are stored together.</summary>
+/// <summary>Decides on changes to S3 keys. Each change is a few ordinary events, stored atomically.</summary>
 internal static class KeyRules
 {
-    /// <summary>Unfinished uploads in parts of one bucket.</summary>
+    /// <summary>The max number of unfinished multipart uploads per bucket.</summary>
     public const int MaxUploads = 10_000;
 
     private static readonly string[] OfOwner =
@@ -75,7 +75,7 @@ internal static class KeyRules
         var made = ChildRules.MakeChild(s, new MakeChild(c.Directory, c.Call, c.Name, c.Child, Mode: null), facts);
         if (made.Events is not [ChildAdded added])
             return made;
-        // A folder is only a part of its keys, so it gives everybody the permissions that he has above it.
+        // A folder is only a key prefix, so it grants everyone the same permissions as its parent.
         var parent = s.Self!;
         var inherited = AttributeRules.Inherited(parent with { Mode = parent.Mode | Permission.Inherit }, c.Name);
         var seed = added.Seed with
@@ -87,8 +87,8 @@ internal static class KeyRules
     }
 
     /// <summary>
-    /// An upload that takes its key with its commit replaces only a plain file that leaves no version and that nobody
-    /// else is uploading. Its open names that file, because the permissions were checked for it.
+    /// Lets an upload that takes its key at commit replace only a plain, unversioned file with no other upload in
+    /// progress. The open is pinned to that file, because the permissions were checked for it.
     /// </summary>
     public static OpenFile Restrict(DirectoryState s, OpenFile c, DirectoryEntry? entry)
     {
@@ -108,8 +108,8 @@ internal static class KeyRules
         return c with { Plan = plan };
     }
 
-    /// <summary>The attributes of an object together with those that it inherits.</summary>
-    /// <param name="replaced">Null: the key is new.</param>
+    /// <summary>Returns an object's attributes merged with those inherited from the file it replaces.</summary>
+    /// <param name="replaced">The replaced file, or null for a new key.</param>
     public static ImmutableSortedDictionary<string, string> WithInherited(
         ImmutableSortedDictionary<string, string> attributes,
         FileRecord? replaced
@@ -121,7 +121,7 @@ internal static class KeyRules
                 .RemoveRange([ObjectAttributes.Versioned, HardLinkRules.MakerKey])
                 .SetItems(attributes);
 
-    /// <summary>What is against an upload that takes its key without being published, if it is such a one.</summary>
+    /// <summary>Validates an upload that takes its key at commit, without a separate publish step.</summary>
     public static Refusal? ValidateNew(DirectoryState s, string name, OpenPlan plan)
     {
         if (plan.OfNewKey is not { } attributes)
@@ -136,7 +136,7 @@ internal static class KeyRules
     {
         if (FindUpload(s, c) is not { } upload)
             return c.Refuse(Errno.NoEntry, "the upload is gone");
-        // the bucket may have begun to keep versions while the bytes came
+        // Versioning may have been enabled during the upload.
         var hasVersions = key.Current?.File.IsNullVersion() == false || key.Earlier.Any();
         if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
             c = c with { Change = c.Change with { Versioning = BucketVersioning.Suspended } };
@@ -162,7 +162,7 @@ internal static class KeyRules
         return decision with { Effects = decision.Effects.AddRange(effects), Until = leaves?.Number };
     }
 
-    /// <summary>It takes the rights of an overwrite. The file is born again, which restarts its lifecycle.</summary>
+    /// <summary>Replaces metadata; needs overwrite rights. Resets the file's times and so its lifecycle.</summary>
     private static Decision ReplaceMetadata(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
         var caller = c.Call.Caller;
@@ -191,7 +191,7 @@ internal static class KeyRules
         return Done(c).And(new FileMade(c.StampAt(facts), current.Name, rewritten));
     }
 
-    /// <summary>Two requests that complete one upload make one version.</summary>
+    /// <summary>Detects a repeated completion of an upload, which must not create a second version.</summary>
     private static bool WasPublished(StoredKey key, KeyChange change) =>
         change.Attributes.TryGetValue(ObjectAttributes.Upload, out var upload)
         && key.Find(change.Attributes.GetValueOrDefault(ObjectAttributes.Versioned, ""))
@@ -229,7 +229,6 @@ internal static class KeyRules
         );
     }
 
-    /// <summary>Puts a delete marker on top of the versions.</summary>
     private static Decision Hide(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
         if (c.Change.Versioning == BucketVersioning.Off)
@@ -245,8 +244,8 @@ internal static class KeyRules
         return decision.And(new FileMade(c.StampAt(facts), key.NextVersions().Second, marker));
     }
 
-    /// <summary>The current file becomes an earlier version, and the null version goes if a new one comes.</summary>
-    /// <param name="intent">What the caller does to the current file.</param>
+    /// <summary>Moves the current file into the history, and removes the null version if a new one follows.</summary>
+    /// <param name="intent">The action to authorize on the current file.</param>
     private static (Decision Steps, Refusal? Refusal) MakeRoom(
         DirectoryState s,
         AlterKey c,
@@ -282,7 +281,7 @@ internal static class KeyRules
         return (steps, refusal);
     }
 
-    /// <summary>If it was the latest, the one before it is the key's file again.</summary>
+    /// <summary>Removes a version. If it was the latest, the previous version becomes current.</summary>
     private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
     {
         var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
@@ -325,7 +324,7 @@ internal static class KeyRules
             .OrdersFor(c.Directory, file.File)
             .Aggregate(steps.And(new FileRemoved(c.StampAt(facts), file.Name)), (all, order) => all.And(order));
 
-    /// <summary>Only who has stored an upload gives it a key. So he needs no right to rename or remove.</summary>
+    /// <summary>Finds the caller's own unpublished upload. Publishing needs no rename or delete right.</summary>
     private static FileEntry? FindUpload(DirectoryState s, AlterKey c) =>
         c.Change.Source.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal)
         && s.Entries.Find(c.Change.Source) is FileEntry { File.IsLink: false } upload

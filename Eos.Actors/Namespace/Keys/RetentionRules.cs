@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Object lock: a retention or a legal hold keeps a file as it is, against every protocol and root.</summary>
+/// <summary>Enforces S3 object lock (retention and legal hold) for all protocols, even against root.</summary>
 internal static class RetentionRules
 {
     public static Refusal? Validate(Caller caller, Intent intent, FileRecord? file) =>
@@ -13,17 +13,17 @@ internal static class RetentionRules
             ? null
             : At(caller.IsExpiryPaused ? 0 : caller.AsksAt, file);
 
-    /// <summary>The lock may have come after the open.</summary>
+    /// <summary>Rechecks the object lock at commit, because it may have been set after the open.</summary>
     public static Refusal? ValidateCommit(FileRecord? file, Instant now) => At(now.Seconds, file);
 
-    /// <summary>For the rights to steps that keep the bytes.</summary>
+    /// <summary>Returns the file without its object lock, to authorize steps that preserve its data.</summary>
     public static FileRecord Unlocked(FileRecord file) =>
         file with
         {
             Attributes = file.Attributes.RemoveRange([ObjectAttributes.LegalHold, ObjectAttributes.Retention]),
         };
 
-    /// <summary>The file without a retention that has ended, or that the caller bypasses.</summary>
+    /// <summary>Returns the file without its retention if that has expired or the caller bypasses it.</summary>
     public static FileRecord AsJudged(FileRecord file, bool bypassesGovernance, Instant now) =>
         Retention.Of(file.Attributes) is { } kept
         && (kept.End <= now.ToDateTimeOffset() || (bypassesGovernance && !kept.IsCompliance))
@@ -33,8 +33,8 @@ internal static class RetentionRules
             }
             : file;
 
-    /// <summary>A retention can only be extended.</summary>
-    /// <param name="wanted">Null: it is removed.</param>
+    /// <summary>Checks that a retention is only extended, in the same mode.</summary>
+    /// <param name="wanted">The new retention, or null to remove it.</param>
     public static Refusal? ValidateChange(FileRecord file, Retention? wanted) =>
         Retention.Of(file.Attributes) is { } kept
         && (wanted is null || wanted.Until < kept.Until || wanted.IsCompliance != kept.IsCompliance)
@@ -44,7 +44,7 @@ internal static class RetentionRules
     private static Refusal Locked(string text) =>
         new(Errno.NotPermitted, $"object lock: {text}") { Reason = ErrorReason.ObjectLock };
 
-    /// <param name="second">0: expiry is paused.</param>
+    /// <param name="second">The current Unix time, or 0 while expiry is paused.</param>
     private static Refusal? At(long second, FileRecord? file)
     {
         if (file is null || file.Attributes.IsEmpty)

@@ -2,16 +2,16 @@ using Eos.Api;
 
 namespace Eos.Namespace;
 
-/// <summary>The entries that a directory has of one key.</summary>
+/// <summary>The entries of a directory that belong to one S3 key.</summary>
 internal sealed class StoredKey(DirectoryState s, string name)
 {
-    /// <summary>The file that the key means; null: there is none, or a delete marker hides it.</summary>
+    /// <summary>The key's current file, or null if there is none or a delete marker hides it.</summary>
     public FileEntry? Current { get; } =
         PlainFile(s, name) is { File.IsHardLink: false } file
             ? file
             : FileAt(s, ObjectNames.EscapedFile + name) ?? PlainFile(s, name);
 
-    /// <summary>The other versions and the delete markers, the newest first.</summary>
+    /// <summary>The noncurrent versions and the delete markers, newest first.</summary>
     public IEnumerable<FileEntry> Earlier =>
         from one in KeyOrder.Scan(s, ObjectNames.VersionsOf(name), "")
         where
@@ -19,20 +19,20 @@ internal sealed class StoredKey(DirectoryState s, string name)
             && ObjectNames.ParseVersion(one.Entry.Name[ObjectNames.Version.Length..])?.Name == name
         select (FileEntry)one.Entry;
 
-    /// <summary>The name that the key's file has, or gets.</summary>
+    /// <summary>The entry name that the key's current file has or will get.</summary>
     public string Place =>
         Current?.Name
         ?? (ObjectNames.IsPlain(name) && s.Entries.Find(name) is null ? name : ObjectNames.EscapedFile + name);
 
-    /// <summary>S3 sees files and hard links, and no symbolic links.</summary>
+    /// <summary>Checks whether S3 exposes the entry: files and hard links, but not symbolic links.</summary>
     public static bool IsObject(DirectoryEntry entry) =>
         entry is FileEntry { File: { IsLink: false } or { IsHardLink: true } };
 
-    /// <summary>The file that has the very name of a key.</summary>
+    /// <summary>Returns the file stored under the key's unescaped name, or null.</summary>
     public static FileEntry? PlainFile(DirectoryState s, string name) =>
         ObjectNames.IsPlain(name) ? FileAt(s, name) : null;
 
-    /// <param name="version">Empty: the current file, or the delete marker that hides it.</param>
+    /// <param name="version">The version id, or empty for the current file or its delete marker.</param>
     public FileEntry? Find(string version)
     {
         if (version.Length == 0)
@@ -42,7 +42,7 @@ internal sealed class StoredKey(DirectoryState s, string name)
             : Earlier.FirstOrDefault(entry => entry.File.IsVersion(version));
     }
 
-    /// <summary>Names for further versions, each newer than the one before.</summary>
+    /// <summary>Returns the entry names for the next two versions. The second is the newer one.</summary>
     public (string First, string Second) NextVersions()
     {
         var newest = Earlier.FirstOrDefault()?.Name[ObjectNames.Version.Length..];

@@ -4,15 +4,14 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Where a file's own mode counts, no version is more open than a newer one. Otherwise the history of a private file
-/// would open as soon as the file is deleted, or replaced by another.
+/// Ensures that no version is more permissive than a newer one, where file modes apply. Otherwise deleting or replacing
+/// a private file would expose its history.
 /// </summary>
 internal static class VersionModes
 {
     private const uint GroupAndOthers = 0x3f,
         Others = 0x7;
 
-    /// <summary>Adds to a decision what follows from the versions that it creates.</summary>
     public static Decision Add(DirectoryState s, Decision decision)
     {
         if (decision.Events.IsEmpty)
@@ -61,8 +60,8 @@ internal static class VersionModes
         return newest.File.IsDeleteMarker() ? [] : history.Where(entry => !entry.File.IsDeleteMarker());
     }
 
-    /// <param name="history">From new to old.</param>
-    /// <param name="isNewestFirst">Only the first one is new, so the others are in order among themselves.</param>
+    /// <param name="history">The versions, newest first.</param>
+    /// <param name="isNewestFirst">Whether only the first version is new, so the rest are consistent.</param>
     private static Decision Narrow(Decision decision, IEnumerable<FileEntry> history, bool isNewestFirst)
     {
         FileRecord? newer = null;
@@ -79,7 +78,7 @@ internal static class VersionModes
         return decision;
     }
 
-    /// <summary>The bits of the group mean the same people only with the same group and ACL.</summary>
+    /// <summary>Returns the mode bits allowed for an older version. Group bits need the same gid and ACL.</summary>
     private static uint AllowedBy(FileRecord newer, FileRecord older)
     {
         var acl = newer.Attributes.GetValueOrDefault(PosixAcl.AccessKey);

@@ -9,15 +9,15 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What directories say and store of hard links: <see cref="HardLinkRules"/>.</summary>
+/// <summary>Defines the commands and events for hard links. See <see cref="HardLinkRules"/>.</summary>
 internal static class HardLinkProtocol
 {
-    /// <summary>The numbers for a new name.</summary>
-    /// <param name="Link">That of the new link.</param>
-    /// <param name="First">That of the link which takes the name of a file that had only one.</param>
+    /// <summary>The file ids allocated for a new hard link.</summary>
+    /// <param name="Link">The id of the new link.</param>
+    /// <param name="First">The id of the link that takes over the file's name if it had only one.</param>
     public readonly record struct NewLinks(FileId Link, FileId First);
 
-    /// <summary>Gives a file of the directory another name there.</summary>
+    /// <summary>Creates a hard link to a file in the same directory.</summary>
     public sealed record AddName(DirectoryId Directory, Call Call, string From, string To, NewLinks Numbers) : ICommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
@@ -27,9 +27,7 @@ internal static class HardLinkProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => HardLinkRules.Link(directory, this, facts);
     }
 
-    /// <summary>
-    /// Takes the place of <see cref="CommitMove"/>, and is answered like it: the file stays, and a new link to it goes.
-    /// </summary>
+    /// <summary>Like <see cref="CommitMove"/>, but the file stays and a new link goes to the target.</summary>
     public sealed record CommitLink(
         DirectoryId Directory,
         Call Call,
@@ -45,7 +43,7 @@ internal static class HardLinkProtocol
             HardLinkRules.CommitLink(directory, this, facts);
     }
 
-    /// <summary>The file of this link has come here, and is to know it by its name. ENOENT: it has not.</summary>
+    /// <summary>Registers a link by name once its target has moved into this directory, else ENOENT.</summary>
     public sealed record ClaimName(DirectoryId Directory, Call Call, string Name) : INamedCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
@@ -53,7 +51,7 @@ internal static class HardLinkProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => LinkCounts.Claim(directory, this, facts);
     }
 
-    /// <summary>A link to the hidden file was removed elsewhere. <see cref="Unknown"/>: it is not here.</summary>
+    /// <summary>Reports a remote link's removal. Gets <see cref="Unknown"/> if the target is missing.</summary>
     public sealed record ForgetLink(DirectoryId Directory, Call Call, string Name, FileId Link) : INamedCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
@@ -61,7 +59,7 @@ internal static class HardLinkProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => LinkCounts.Forget(directory, this, facts);
     }
 
-    /// <summary>A file goes under a hidden name, and a link takes its own. Programs see no change.</summary>
+    /// <summary>Records that a file got a hidden name and a link took its old one, invisibly to clients.</summary>
     public sealed record FileHidden(Stamp Stamp, string Name, FileRecord Link) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -70,7 +68,7 @@ internal static class HardLinkProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name, Link.Link);
     }
 
-    /// <summary>A new link is on its way to the directory that holds a name for it.</summary>
+    /// <summary>Records that a new link is moving to the directory that has reserved its name.</summary>
     public sealed record LinkSent(Stamp Stamp, DirectoryId Target, string NewName, FileRecord Link) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -81,7 +79,7 @@ internal static class HardLinkProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => new() { Moves = [Stamp.Op] };
     }
 
-    /// <summary>A link was removed whose file is elsewhere. It waits in the outbox until the file knows.</summary>
+    /// <summary>Records the removal of a link to a file elsewhere. The notice waits in the outbox.</summary>
     public sealed record LinkLost(Stamp Stamp, Handover Notice) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLeaving(Notice);
@@ -89,7 +87,7 @@ internal static class HardLinkProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    /// <summary>The hidden file has these names. If that is one, here, it takes it. Without any it goes.</summary>
+    /// <summary>Records a hidden file's links. It replaces a sole local link, or is removed if none remain.</summary>
     public sealed record NamesCounted(
         Stamp Stamp,
         string Name,

@@ -8,17 +8,17 @@ using static Eos.Namespace.HardLinkProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// A file with several names lies under a hidden name in the directory of one of them, its home. All names are links to
-/// the hidden one, so all that is about bytes finds one record under one name. Links in other directories find the home
-/// by <see cref="NamespaceIndex.Homes"/>. They come there by the steps of <see cref="MoveRules"/>, and are counted
-/// when they leave: <see cref="LinkCounts"/>.
+/// Implements hard links. A file with several names is stored under a hidden name in one of their directories, its
+/// home. Every visible name links to the hidden one, so data operations see a single record. Links in other directories
+/// find the home through <see cref="NamespaceIndex.Homes"/>. They get there by the steps of <see cref="MoveRules"/>,
+/// and <see cref="LinkCounts"/> counts them when they leave.
 /// </summary>
 internal static class HardLinkRules
 {
-    /// <summary>Of a link: the user who has made it, as `UID:GID`.</summary>
+    /// <summary>The attribute that records who created a link, as <c>UID:GID</c>.</summary>
     public const string MakerKey = "sys.eos.linked-by";
 
-    /// <summary>Null: the link does not say.</summary>
+    /// <summary>Returns the user who created a link, or null if that is not recorded.</summary>
     public static Owner? MakerOf(FileRecord link) =>
         link.Attributes.GetValueOrDefault(MakerKey)?.Split(':') is [var user, var group]
         && uint.TryParse(user, out var uid)
@@ -26,21 +26,21 @@ internal static class HardLinkRules
             ? new Owner(uid, gid)
             : null;
 
-    /// <summary>Whether it is the hidden file of hard links.</summary>
+    /// <summary>Checks whether the entry is the hidden target of hard links.</summary>
     public static bool IsShared(DirectoryEntry entry) =>
         EntryRoles.OfName(entry.Name) == EntryRole.HardLinkTarget
         && entry is FileEntry file
         && SharedNames.AreIn(file.File);
 
-    /// <summary>Null: this is not its home.</summary>
+    /// <summary>Returns the hidden target with the given name, or null if it is not in this directory.</summary>
     public static FileEntry? FindShared(DirectoryState s, string hidden) =>
         s.Entries.Find(hidden) is FileEntry file && IsShared(file) ? file : null;
 
-    /// <summary>Null: the name is no hard link.</summary>
+    /// <summary>Returns the hard link with the given name, or null if the name is not a hard link.</summary>
     public static FileRecord? FindLink(DirectoryState s, string name) =>
         s.Entries.Find(name) is FileEntry { File: { IsHardLink: true } link } ? link : null;
 
-    /// <summary>What is against removing, renaming or replacing an entry: names lead to it. Null: none do.</summary>
+    /// <summary>Returns EBUSY if hard links prevent removing, renaming or replacing the entry.</summary>
     public static Refusal? ValidateTaking(DirectoryState s, DirectoryEntry? entry) =>
         entry is FileEntry file
         && IsShared(file)
@@ -67,7 +67,7 @@ internal static class HardLinkRules
         return new Decision(events.Add(new FileMade(stamp, c.To, link)), c.Done(), []);
     }
 
-    /// <summary>In the home: the link is made, or never will be.</summary>
+    /// <summary>Commits or permanently aborts a link to another directory. Runs in the file's home.</summary>
     public static Decision CommitLink(DirectoryState s, CommitLink c, Facts facts)
     {
         if (MoveRules.AnswerWithoutCommit(s, c, facts) is { } answer)
@@ -85,7 +85,7 @@ internal static class HardLinkRules
         );
     }
 
-    /// <summary>The hidden file goes to another home, where it knows all its links by their numbers.</summary>
+    /// <summary>Moves a hidden file to a new home, where all its links are tracked by id.</summary>
     public static Decision Leave(DirectoryState s, CommitMove c, FileEntry shared, Facts facts)
     {
         if (!c.Call.Caller.IsRoot || c.NewName != c.Name)
@@ -105,14 +105,14 @@ internal static class HardLinkRules
             : MoveRules.Abort(c, new Refusal(Errno.NoEntry, $"no name leads to '{c.Name}'"), facts);
     }
 
-    /// <summary>Null: the gateway has seen it here, and it has gone since.</summary>
+    /// <summary>Returns the file to link to, or null if it was removed after the gateway looked it up.</summary>
     private static FileEntry? FindSource(DirectoryState s, string name) =>
         FindLink(s, name) is { } link ? FindShared(s, link.Link) : s.Entries.Find(name) as FileEntry;
 
     private static string HiddenOf(FileEntry source) =>
         IsShared(source) ? source.Name : HiddenNames.SharedOf(source.File);
 
-    /// <summary>A link gives no right that the home does not, so the owner may link what he can only read.</summary>
+    /// <summary>Checks that a file may be linked. A link adds no rights, so the owner needs only read access.</summary>
     private static Refusal? ValidateSharing(DirectoryState s, Caller caller, FileEntry? source, string name)
     {
         if (source is not { File: var file })
@@ -132,7 +132,7 @@ internal static class HardLinkRules
             : AccessRules.Check(caller, s.Self!, Intent.Update, file);
     }
 
-    /// <summary>What makes the file count a new link by its number, and that link.</summary>
+    /// <summary>Returns a new link and the events that register its id with the target file.</summary>
     private static (ImmutableArray<IEvent> Events, FileRecord Link) Share(
         FileEntry source,
         Stamp stamp,

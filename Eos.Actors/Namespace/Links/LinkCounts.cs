@@ -7,14 +7,13 @@ using static Eos.Namespace.HardLinkRules;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Keeps the <see cref="SharedNames"/> of hidden files true, by whatever command their links come and go. A link is
-/// counted before it exists, and forgotten after it has gone, so a file is never removed while a name leads to it.
+/// Keeps the <see cref="SharedNames"/> of hidden files up to date across all commands. A link is counted before it is
+/// created and until after its removal, so a file is never deleted while a name refers to it.
 /// </summary>
 internal static class LinkCounts
 {
     private static readonly string[] RuleKeys = [EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.EvaluateKey];
 
-    /// <summary>Adds to a decision what follows for the hard links that it touches, and for their files.</summary>
     public static Decision Add(DirectoryState s, Decision decision)
     {
         if (decision.Events.IsEmpty)
@@ -81,8 +80,8 @@ internal static class LinkCounts
         };
     }
 
-    /// <param name="touched">Names that may have become links to it, or ceased to be.</param>
-    /// <param name="leaving">Its links that go to other directories.</param>
+    /// <param name="touched">The names that may have become, or ceased to be, links to the file.</param>
+    /// <param name="leaving">The file's links that are moving to other directories.</param>
     private static Decision Recount(
         DirectoryState s,
         Decision decision,
@@ -119,9 +118,7 @@ internal static class LinkCounts
         return decision.And(new NamesCounted(stamp, shared.Name, names.Here, names.Away));
     }
 
-    /// <summary>
-    /// The right to take a name is judged by its link, which needs the file's owner, rules and locks.
-    /// </summary>
+    /// <summary>Copies a file's owner, ACLs and locks to its link, on which removals are authorized.</summary>
     private static IEnumerable<IEvent> Align(Stamp stamp, FileEntry link, FileRecord file)
     {
         if (link.File.Owner != file.Owner)

@@ -5,18 +5,18 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>The names of a file with hard links, as two of its attributes have them.</summary>
-/// <param name="Here">Links in its own directory.</param>
-/// <param name="Away">The numbers of the other links, which stay when these are renamed. The newest is last.</param>
+/// <summary>The names of a file with hard links, as stored in two of its attributes.</summary>
+/// <param name="Here">The names of the links in the file's own directory.</param>
+/// <param name="Away">The ids of the other links, which survive renames. The newest is last.</param>
 internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<FileId> Away)
 {
-    /// <summary>Each change of a name stores all of them again.</summary>
+    /// <summary>The max number of names per file. Every change rewrites the whole list.</summary>
     public const int Max = 2000;
 
-    /// <summary>So many of the longest names fit into an attribute. Further ones are known by their numbers.</summary>
+    /// <summary>The number of max-length names that fit in an attribute. Further links are tracked by id.</summary>
     public const int MaxLocal = 250;
 
-    /// <summary>Quota counts the names of the file, and not the file as well.</summary>
+    /// <summary>The attribute that makes quota count only the file's links, not the hidden file too.</summary>
     public const string CountedKey = "sys.eos.counted-by-names";
 
     private const string HereKey = "sys.eos.names",
@@ -24,10 +24,10 @@ internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<F
 
     public int Count => Here.Length + Away.Length;
 
-    /// <summary>Its directory has no use for it.</summary>
+    /// <summary>Whether all links to the file are in other directories.</summary>
     public bool IsStranded => Here.IsEmpty && !Away.IsEmpty;
 
-    /// <summary>A path that users know the file by, if its directory has one.</summary>
+    /// <summary>Maps a hidden file's path to that of a link in the same directory, if there is one.</summary>
     public static EosPath VisiblePath(EosPath path, FileRecord? file) =>
         file is not null && path.Role == EntryRole.HardLinkTarget && Of(file).Here is [var name, ..]
             ? path.Parent.Child(name)
@@ -37,11 +37,11 @@ internal sealed record SharedNames(ImmutableArray<string> Here, ImmutableArray<F
 
     public static bool HasAway(FileRecord file) => file.Attributes.ContainsKey(AwayKey);
 
-    /// <summary>None: the file has one name.</summary>
+    /// <summary>Reads the names from a file's attributes. The result is empty without hard links.</summary>
     public static SharedNames Of(FileRecord file) =>
         new([.. Split(file, HereKey)], [.. Split(file, AwayKey).Select(NumberOf).Where(link => link != default)]);
 
-    /// <summary>The same without reading each of them.</summary>
+    /// <summary>Counts a file's names without parsing them.</summary>
     public static int CountIn(FileRecord file) => CountIn(file, HereKey) + CountIn(file, AwayKey);
 
     public static FileRecord Without(FileRecord file) =>

@@ -7,14 +7,14 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What WebDAV keeps in attributes: locks, which hold against every protocol, and dead properties. Whoever may change
-/// an entry may set them, and an empty value removes one.
+/// Handles the attributes that store WebDAV dead properties and locks; the locks bind all protocols. Anyone who may
+/// modify an entry may set them, and an empty value removes one.
 /// </summary>
 internal static class DavRules
 {
     public const string PropertyPrefix = "user.dav.";
 
-    /// <summary>Shared locks on one entry.</summary>
+    /// <summary>The max number of shared locks on one entry.</summary>
     public const int MaxLocks = 64;
 
     public static bool IsKey(string key) =>
@@ -23,7 +23,7 @@ internal static class DavRules
     public static Refusal Locked(WriteLock by) =>
         new(Errno.Busy, $"locked by a WebDAV client of uid {by.Uid}") { Reason = ErrorReason.WebDavLock };
 
-    /// <summary>A directory's lock guards its names, and a deep one also the contents of its files.</summary>
+    /// <summary>Checks WebDAV locks. A directory's lock guards its names, and a deep lock also its files.</summary>
     public static Refusal? Validate(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
     {
         if (caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read)
@@ -34,7 +34,7 @@ internal static class DavRules
             ?? (file is null ? null : Validate(caller, Of(directory, file, caller.AsksAt)));
     }
 
-    /// <summary>What a new directory takes over: deep locks, and nothing else of WebDAV.</summary>
+    /// <summary>Adds the parent's deep locks to the attributes that a new directory inherits.</summary>
     public static ImmutableSortedDictionary<string, string> PassOn(
         ImmutableSortedDictionary<string, string> inherited,
         DirectoryRecord parent,
@@ -46,7 +46,7 @@ internal static class DavRules
             select KeyValuePair.Create(held.Key, held.Text)
         );
 
-    /// <summary>The values that are stored for a command with keys of WebDAV alone, and the keys that go.</summary>
+    /// <summary>Resolves a command with only WebDAV keys into the values to store and the keys to remove.</summary>
     public static (SetAttributes Command, Refusal? Refusal) Resolve(
         DirectoryRecord directory,
         FileRecord? file,
@@ -94,7 +94,7 @@ internal static class DavRules
         );
     }
 
-    /// <summary>In a sticky directory, many may create names; the directory itself is its owner's.</summary>
+    /// <summary>Checks write access. Only its owner may change a sticky directory itself.</summary>
     private static Refusal? ValidateCaller(Caller caller, DirectoryRecord directory, FileRecord? file)
     {
         if (file is not null)
@@ -119,7 +119,7 @@ internal static class DavRules
             .Where(held => held.Directory == directory.Id.Value)
             .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
 
-    /// <summary>A caller must have taken each exclusive lock, and one of the shared ones.</summary>
+    /// <summary>Checks that the caller holds every exclusive lock and one of the shared locks, if any.</summary>
     private static Refusal? Validate(Caller caller, IEnumerable<WriteLock> locks)
     {
         WriteLock? shared = null;

@@ -7,18 +7,16 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Locks that programs put on files: the attribute `sys.app.lock`, written
-/// `expires:SECONDS,type:exclusive,owner:UID:APP` as EOS does. A `*` for uid or app means anyone. While it holds,
-/// whoever is not its owner can neither open the file nor lock it (EBUSY).
+/// Handles application locks, stored as in EOS in the attribute <c>sys.app.lock</c>:
+/// <c>expires:SECONDS,type:exclusive,owner:UID:APP</c>, where <c>*</c> matches any uid or app. Until the lock expires,
+/// others can neither open nor lock the file (EBUSY).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LockRules
 {
     public const string Key = "sys.app.lock";
 
-    /// <summary>
-    /// For whom a lock stays open: this user with this program, this user with any, or any user with this program.
-    /// </summary>
+    /// <summary>Specifies who may use a locked file: the same user and app, the same user, or the same app.</summary>
     public enum Audience
     {
         Owner = 0,
@@ -26,7 +24,7 @@ public static class LockRules
         App = 2,
     }
 
-    /// <summary>A lock as the attribute says it. Null: anyone.</summary>
+    /// <summary>A parsed application lock. A null uid or app matches any.</summary>
     public readonly record struct FileLock(long Expires, uint? Uid, string? App)
     {
         public override string ToString() =>
@@ -36,7 +34,6 @@ public static class LockRules
             );
     }
 
-    /// <summary>Puts a lock on a file or takes it away.</summary>
     public static Decision LockFile(DirectoryState s, LockFile c, Facts facts)
     {
         if (s.Entries.Find(c.Name) is not FileEntry file)
@@ -56,7 +53,7 @@ public static class LockRules
         return Decision.Accept(new FileLocked(c.StampAt(facts), c.Name, text), c.Done());
     }
 
-    /// <summary>What hinders this caller; null: nothing.</summary>
+    /// <summary>Returns EBUSY if an unexpired lock excludes the caller, or null.</summary>
     public static Refusal? Against(FileRecord file, uint uid, string app, Instant now) =>
         file.Attributes.TryGetValue(Key, out var text)
         && Parse(text) is { } held

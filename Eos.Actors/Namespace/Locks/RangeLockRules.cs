@@ -5,18 +5,18 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The locks that programs on mounts hold, by `fcntl` and `flock`. They lie in an attribute of the file, so they follow
-/// its renames and outlast its node. They bind only those who ask for locks.
+/// Handles the <c>fcntl</c> and <c>flock</c> locks of mounts. They are stored in a file attribute, so they survive
+/// renames and node failures. The locks are advisory.
 /// </summary>
 internal static class RangeLockRules
 {
-    /// <summary>`MOUNT:KIND:FIRST:LAST:UNTIL`, with commas between.</summary>
+    /// <summary>The attribute that holds the locks, as comma-separated <c>MOUNT:KIND:FIRST:LAST:UNTIL</c>.</summary>
     public const string Key = "sys.eos.locks";
 
     private const int MaxLocks = 500;
     private const string Kinds = "rwsx";
 
-    /// <summary>Locks that nobody has renewed for so long are removed, also if no other mount wants the file.</summary>
+    /// <summary>The time after which unrenewed locks are removed, even if no other mount needs the file.</summary>
     private static readonly TimeSpan LongestKept = TimeSpan.FromSeconds(90);
 
     private const int MaxSwept = 64;
@@ -36,7 +36,7 @@ internal static class RangeLockRules
         return Decision.Accept(new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text), c.Done());
     }
 
-    /// <param name="holds">Nobody has taken the mount's locks away, though their time may be over.</param>
+    /// <param name="holds">Whether the mount's locks are still recorded, even if they have expired.</param>
     private static Refusal? Validate(
         DirectoryState s,
         PosixProtocol.SetLocks c,
@@ -61,11 +61,11 @@ internal static class RangeLockRules
             : null;
     }
 
-    /// <summary>The locks that count, but for those of one mount.</summary>
+    /// <summary>Returns the unexpired locks of all mounts except the given one.</summary>
     public static IEnumerable<RangeLock> OfOthers(FileRecord file, ulong mount, Instant now) =>
         Read(file).Where(held => held.Mount != mount && held.Until > now.Seconds).Select(held => held.Lock);
 
-    /// <summary>Removes what dead mounts have left. Live locks of a renamed file stay.</summary>
+    /// <summary>Removes the locks left by dead mounts. Unexpired locks on a renamed file are kept.</summary>
     public static IEnumerable<DirectoryProtocol.IEvent> Sweep(DirectoryState s, DirectoryProtocol.Stamp stamp) =>
         from name in s.Locked.Where(one => stamp.At - one.Value > LongestKept).Select(one => one.Key).Take(MaxSwept)
         let all = s.Entries.Find(name) is FileEntry { File: var file } ? Read(file) : []
@@ -75,7 +75,7 @@ internal static class RangeLockRules
             string.Join(',', all.Where(held => held.Until > stamp.At.Seconds))
         );
 
-    /// <summary>No time of the file changes.</summary>
+    /// <summary>Stores a file's locks without changing its timestamps.</summary>
     public static DirectoryState Apply(DirectoryState s, PosixProtocol.LocksSet x)
     {
         s = s with { Locked = x.Locks.Length > 0 ? s.Locked.SetItem(x.Name, x.Stamp.At) : s.Locked.Remove(x.Name) };
@@ -85,7 +85,7 @@ internal static class RangeLockRules
         return s.WithFile(x.Name, file with { Attributes = attributes });
     }
 
-    /// <summary>What can't be read locks nothing.</summary>
+    /// <summary>Parses a file's locks, ignoring malformed ones.</summary>
     private static List<Held> Read(FileRecord file) =>
         [.. file.Attributes.GetValueOrDefault(Key, "").Split(',').Select(Parse).OfType<Held>()];
 
@@ -100,7 +100,7 @@ internal static class RangeLockRules
     private static long? Number(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    /// <param name="Until">Seconds since 1970.</param>
+    /// <param name="Until">The expiry, in Unix seconds.</param>
     private sealed record Held(ulong Mount, RangeLock Lock, long Until)
     {
         public override string ToString() => $"{Mount:x}:{Kinds[(int)Lock.Kind]}:{Lock.First}:{Lock.Last}:{Until}";

@@ -3,29 +3,29 @@ using System.Globalization;
 namespace Eos.Namespace;
 
 /// <summary>
-/// A lock of WebDAV (RFC 4918, section 6), stored as an attribute of what it locks. A deep one is on each directory of
-/// its tree, so that no directory has to ask another.
+/// A WebDAV lock (RFC 4918, section 6), stored as an attribute of the locked entry. A deep lock is stored on every
+/// directory of its tree, so that each directory can check it locally.
 /// </summary>
-/// <param name="Expires">In seconds since 1970.</param>
+/// <param name="Expires">The expiry, in Unix seconds.</param>
 /// <param name="Root">The path that was locked.</param>
-/// <param name="Owner">What its client says of itself, as XML.</param>
+/// <param name="Owner">The client's description of the lock owner, as XML.</param>
 internal sealed record WriteLock(string Id, long Expires, bool IsShared, bool IsDeep, string Root, string Owner)
 {
-    /// <summary>Before the id in the key of the attribute.</summary>
+    /// <summary>The prefix of the attribute key, which the lock id follows.</summary>
     public const string Prefix = "sys.dav.lock.";
 
-    /// <summary>A lock that is not refreshed ends after this time at the latest.</summary>
+    /// <summary>The max lifetime of a lock that is not refreshed.</summary>
     public const int MaxSeconds = 3600;
 
-    /// <summary>Who has taken it.</summary>
+    /// <summary>The user who holds the lock.</summary>
     public uint Uid { get; init; }
 
-    /// <summary>The directory of a locked file, which leaves its lock behind if it goes elsewhere.</summary>
+    /// <summary>The id of the locked file's directory. The lock lapses if the file moves elsewhere.</summary>
     public ulong Directory { get; init; }
 
     public string Key => Prefix + Id;
 
-    /// <summary>The value of the attribute.</summary>
+    /// <summary>The lock as an attribute value.</summary>
     public string Text =>
         string.Create(
             CultureInfo.InvariantCulture,
@@ -34,7 +34,7 @@ internal sealed record WriteLock(string Id, long Expires, bool IsShared, bool Is
 
     public static bool IsKey(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Null: the attribute is no lock.</summary>
+    /// <summary>Parses an attribute. Returns null if it is not a valid lock.</summary>
     public static WriteLock? Parse(string key, string text) =>
         IsKey(key)
         && text.Split(',', 7)
@@ -56,7 +56,7 @@ internal sealed record WriteLock(string Id, long Expires, bool IsShared, bool Is
             }
             : null;
 
-    /// <summary>The locks among some attributes that have not ended.</summary>
+    /// <summary>Returns the unexpired locks in a set of attributes.</summary>
     public static IEnumerable<WriteLock> In(IReadOnlyDictionary<string, string> attributes, long now) =>
         attributes.Count == 0
             ? []

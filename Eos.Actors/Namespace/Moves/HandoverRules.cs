@@ -21,9 +21,9 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HandoverRules
 {
-    // a file leaves
+    // The source directory's side.
 
-    /// <summary>What is against keeping the versions of a file; null: nothing.</summary>
+    /// <summary>Returns an error if the file cannot have a version directory, or null.</summary>
     public static Refusal? AgainstVersions(DirectoryState s, string name)
     {
         var versions = HiddenNames.VersionsOf(name);
@@ -34,7 +34,7 @@ public static class HandoverRules
             : null;
     }
 
-    /// <summary>What is against replacing a file by renaming; null: nothing.</summary>
+    /// <summary>Returns an error if a rename may not replace the file, or null.</summary>
     public static Refusal? AgainstDisplacing(DirectoryState s, FileEntry replaced, Displacement? plan)
     {
         if (HardLinkRules.ValidateTaking(s, replaced) is { } shared)
@@ -46,7 +46,7 @@ public static class HandoverRules
             : null;
     }
 
-    /// <summary>What is replaced becomes the newest version. Its directory is made with it if there is none.</summary>
+    /// <summary>Plans the handover of a replaced file to its version directory, creating that if needed.</summary>
     public static Handover ToVersions(
         DirectoryState s,
         FileEntry replaced,
@@ -81,8 +81,8 @@ public static class HandoverRules
         );
 
     /// <summary>
-    /// Where an entry goes whose name another one takes, and what is to be done about it. Nothing leaves: it is
-    /// removed, stays as an S3 version (<see cref="KeyHistory"/>), or there was none.
+    /// Returns the handover and effects for a replaced entry. The handover is null if no file was replaced, or if the
+    /// file is deleted or stays as an S3 version (<see cref="KeyHistory"/>).
     /// </summary>
     public static (Handover? Leaves, IEnumerable<Effect> Effects) Displaced(
         DirectoryState s,
@@ -102,7 +102,7 @@ public static class HandoverRules
         return leaves is null ? (null, DeletionRules.OrdersFor(self.Id, replaced.File)) : (leaves, [Order(s, leaves)]);
     }
 
-    /// <summary>As a version, or to the recycle bin; null: it is removed.</summary>
+    /// <summary>Returns the handover to the versions or the recycle bin, or null to delete the file.</summary>
     private static Handover? LeavingAs(
         Displacement? plan,
         DirectoryState s,
@@ -122,7 +122,7 @@ public static class HandoverRules
             : null;
     }
 
-    /// <summary>In the directory that a file is to leave.</summary>
+    /// <summary>Moves a file into the outbox. Runs in the source directory.</summary>
     public static Decision HandOverFile(DirectoryState s, HandOverFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
@@ -138,7 +138,7 @@ public static class HandoverRules
             return c.Refuse(written);
         if (HardLinkRules.ValidateTaking(s, file) is { } shared)
             return c.Refuse(shared);
-        if (file.File.IsHardLink) // its other names keep the bytes
+        if (file.File.IsHardLink) // The other links keep the data.
             return Decision.Accept(new FileRemoved(c.StampAt(facts), c.Name), c.Done());
 
         var leaves = Leaving(s, file, c.Call.Op, c.To, c.Changes, facts);
@@ -167,9 +167,9 @@ public static class HandoverRules
         };
     }
 
-    // a file comes
+    // The target directory's side.
 
-    /// <summary>In the directory that the file goes to.</summary>
+    /// <summary>Stores a file that was handed over. Runs in the target directory.</summary>
     public static Decision Adopt(DirectoryState s, Adopt c, Facts facts)
     {
         var existing = s.Entries.Find(c.Name);
@@ -192,7 +192,7 @@ public static class HandoverRules
         return decision with { Until = leaves?.Number };
     }
 
-    /// <summary>A version that is restored gets the permissions that its file has now.</summary>
+    /// <summary>Gives a restored version the permissions of the current file.</summary>
     private static FileRecord WithRightsOf(FileRecord current, FileRecord version) =>
         current.IsLink
             ? version
@@ -217,7 +217,7 @@ public static class HandoverRules
                     ),
             };
 
-    /// <summary>Nobody's permissions are checked here, so only what Eos has made a version may go.</summary>
+    /// <summary>Selects the versions to purge. No permissions are checked, so only real versions qualify.</summary>
     private static ImmutableArray<string> VersionsToDrop(DirectoryState s, FileEntry newest, int keep, Facts facts)
     {
         if (keep == VersionRules.All || facts.DeletionPause.StopsExpiry)
@@ -228,7 +228,7 @@ public static class HandoverRules
         return VersionRules.Superfluous(versions.Append(newest), keep, facts.Now);
     }
 
-    /// <summary>The name with the file's number behind it, shortened so that both fit.</summary>
+    /// <summary>Appends the file id to a name, truncating the name so that both fit.</summary>
     private static string WithNumber(string name, FileId file)
     {
         while (Encoding.UTF8.GetByteCount(name) > EosPath.MaxName - 17)
@@ -236,9 +236,9 @@ public static class HandoverRules
         return string.Create(CultureInfo.InvariantCulture, $"{name}.{file.Value:x16}");
     }
 
-    // the outbox
+    // The outbox.
 
-    /// <summary>In the directory that a file leaves: what the other one answered.</summary>
+    /// <summary>Handles the target's reply to a handover. Runs in the source directory.</summary>
     public static Decision HandleReply(DirectoryState s, IReply reply, Facts facts)
     {
         if (s.Self is null || reply.Op.Client != ClientOf(s.Self.Id, ofBegin: false))
@@ -260,11 +260,11 @@ public static class HandoverRules
                 var begin = new Begin(handover.To, CallOf(s, handover, ofBegin: true), seed);
                 return new Decision([], null, [new Effect.SendCommand(begin), Order(s, handover)]);
             default:
-                return Decision.Nothing; // the order is repeated
+                return Decision.Nothing; // The request is retried.
         }
     }
 
-    /// <summary>The order that goes out when the leaving is stored, and again until it is answered.</summary>
+    /// <summary>Returns a handover's request, which is sent once it is stored and retried until answered.</summary>
     public static Effect Order(DirectoryState s, Handover handover)
     {
         var call = CallOf(s, handover, ofBegin: false);
@@ -284,11 +284,11 @@ public static class HandoverRules
     public static Decision Repeat(DirectoryState s) =>
         new([], null, [.. s.Outbox.Values.Select(handover => Order(s, handover)), .. MoveRules.Repeat(s)]);
 
-    /// <summary>Which file on its way an answer to this operation has to wait for; null: none.</summary>
+    /// <summary>Returns the handover that must finish before the operation is answered, or null.</summary>
     public static ulong? AwaitedBy(DirectoryState s, OpId op) =>
         s.Outbox.IsEmpty ? null : s.Outbox.Values.FirstOrDefault(handover => handover.Op == op)?.Number;
 
-    /// <summary>The outbox speaks as a client of its own: what is below its oldest order has been answered.</summary>
+    /// <summary>Builds the call for a handover. The outbox is a client that acknowledges all earlier ones.</summary>
     private static Call CallOf(DirectoryState s, Handover handover, bool ofBegin)
     {
         var oldest = s.Outbox.IsEmpty ? handover.Number : Math.Min(handover.Number, s.Outbox.First().Key);

@@ -7,7 +7,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of files that go from one directory to another.</summary>
+/// <summary>Serializes the messages, events and state of file handovers between directories.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HandoverWire
 {
@@ -21,7 +21,7 @@ public static class HandoverWire
         r => new VersionPlan(new DirectoryId(r.UInt(1)), (int)r.UInt(2))
     );
 
-    /// <summary>In events, and in the snapshot as long as it is on its way.</summary>
+    /// <summary>The codec of a handover, used in events and, while it is pending, in snapshots.</summary>
     public static readonly Shape<Handover> Shape = new(
         "handover",
         (v, w) =>
@@ -205,7 +205,6 @@ public static class HandoverWire
             ),
         ];
 
-    /// <summary>A snapshot's part.</summary>
     public static void WriteState(DirectoryState s, FieldWriter w)
     {
         w.Parts(40, Shape, s.Outbox.Values);

@@ -6,27 +6,27 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Intent
 {
-    /// <summary>Pass through to what is below.</summary>
+    /// <summary>Traverse the directory.</summary>
     Enter,
 
-    /// <summary>List names, or read a file.</summary>
+    /// <summary>List the directory or read a file.</summary>
     Read,
 
-    /// <summary>Make a new name.</summary>
+    /// <summary>Create an entry.</summary>
     Create,
 
-    /// <summary>Write into or replace a file that is there.</summary>
+    /// <summary>Write to or overwrite an existing file.</summary>
     Update,
 
-    /// <summary>Remove a name.</summary>
+    /// <summary>Remove an entry.</summary>
     Delete,
 
-    /// <summary>Take a name away by renaming.</summary>
+    /// <summary>Rename an entry, as checked at the source.</summary>
     RenameOut,
 
-    /// <summary>Bring a name in by renaming.</summary>
+    /// <summary>Rename an entry, as checked at the target.</summary>
     RenameIn,
 
-    /// <summary>Put another entry under the name of a file. The file's own mode does not count for that.</summary>
+    /// <summary>Replace a file with another entry. The file's own mode is not checked.</summary>
     Replace,
 }

@@ -21,7 +21,8 @@ namespace Eos.Namespace;
 public static class MoveRules
 {
     /// <summary>
-    /// What a command is answered while a renaming holds a name that the command is about; null: no name is held.
+    /// Returns a decision that makes the sender retry if a pending move has reserved one of the command's names, or
+    /// null.
     /// </summary>
     public static Decision? AwaitNames(DirectoryState s, ICommand c, Facts facts) =>
         s.Prepared.IsEmpty ? null : AwaitNames(s, c.Directory, c.Call.Op, c.NamesIn(s), facts);
@@ -46,7 +47,7 @@ public static class MoveRules
         return null;
     }
 
-    /// <summary>What is said again until it is heard.</summary>
+    /// <summary>Resends <c>FinishMove</c> for the committed moves that are not yet settled.</summary>
     public static IEnumerable<Effect> Repeat(DirectoryState s)
     {
         if (s.Self is not { } self)
@@ -60,11 +61,11 @@ public static class MoveRules
             });
     }
 
-    /// <summary>Questions about names that are held for long.</summary>
+    /// <summary>Queries the sources of moves whose name reservations have timed out.</summary>
     public static IEnumerable<Effect> Overdue(DirectoryState s, Facts facts) =>
         s.Prepared.Values.SelectMany(held => Questions(held, facts));
 
-    /// <summary>In the target: holds the name.</summary>
+    /// <summary>Reserves the new name. Runs in the target directory.</summary>
     public static Decision PrepareMove(DirectoryState s, PrepareMove c, Facts facts)
     {
         var op = c.Call.Op;
@@ -100,7 +101,7 @@ public static class MoveRules
         );
     }
 
-    /// <summary>What is against an entry coming under a name that is there.</summary>
+    /// <summary>Checks whether the incoming entry may replace an existing entry of the same name.</summary>
     private static Refusal? ValidateReplacing(DirectoryState s, PrepareMove c)
     {
         switch (s.Entries.Find(c.Name))
@@ -119,7 +120,7 @@ public static class MoveRules
         }
     }
 
-    /// <summary>In the source: the renaming happens, or never will.</summary>
+    /// <summary>Commits or permanently aborts the move. Runs in the source directory.</summary>
     public static Decision CommitMove(DirectoryState s, CommitMove c, Facts facts)
     {
         if (AnswerWithoutCommit(s, c, facts) is { } answer)
@@ -139,14 +140,15 @@ public static class MoveRules
         return c.Incoming is null ? moved : moved.And(new MoveFinished(c.StampAt(facts), c.Name, c.Incoming));
     }
 
-    /// <summary>It was decided before, or can't be now. Null: it is to be decided.</summary>
+    /// <summary>Returns the reply if the move is already decided or cannot be decided now, or null.</summary>
     internal static Decision? AnswerWithoutCommit(DirectoryState s, IMove c, Facts facts) =>
         s.Moves.TryGetValue(c.Call.Op, out var outcome)
             ? Decision.Answer(ReplyOf(c, outcome))
             : AnswerRepeated(s, c) ?? AnswerUnlessLive(s, c, facts) ?? AwaitNames(s, c, facts);
 
-    /// <param name="meant">A sub-directory, or 0 for a file: the name may have become another entry's since the gateway
-    /// looked.</param>
+    /// <param name="meant">
+    /// The expected sub-directory, or 0 for a file. The entry may have changed since the gateway's lookup.
+    /// </param>
     private static Refusal? ValidateLeaving(DirectoryState s, Call call, string name, DirectoryId meant)
     {
         var entry = s.Entries.Find(name);
@@ -168,7 +170,7 @@ public static class MoveRules
             new MoveRefused(c.Directory, c.Call.Op, refusal.Why, refusal.Text) { Reason = refusal.Reason }
         );
 
-    /// <summary>In the target: the source has decided.</summary>
+    /// <summary>Applies the source's decision. Runs in the target directory.</summary>
     public static Decision FinishMove(DirectoryState s, FinishMove c, Facts facts)
     {
         var op = c.Call.Op;
@@ -179,7 +181,7 @@ public static class MoveRules
         return repeated with { Until = HandoverRules.AwaitedBy(s, op) };
     }
 
-    /// <summary>In the target: the answer to <see cref="AskMove"/>.</summary>
+    /// <summary>Handles the reply to <see cref="AskMove"/>. Runs in the target directory.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
             ? TapeNotices.Add(
@@ -190,7 +192,7 @@ public static class MoveRules
             )
             : Decision.Nothing;
 
-    /// <summary>The held name becomes the entry's, or is free again.</summary>
+    /// <summary>Stores the entry under the reserved name, or releases the name if the move was aborted.</summary>
     private static Decision End(DirectoryState s, PreparedMove held, DirectoryEntry? entry, object? reply, Facts facts)
     {
         var stamp = new Stamp(held.Op, 0, facts.Now);
@@ -204,7 +206,7 @@ public static class MoveRules
         if (entry is null)
             return Decision.Accept(new MoveCancelled(stamp, held.Name), reply, settling);
 
-        // the version directory, where the replaced file is to go, may be on its way too
+        // The version directory for the replaced file may itself be the target of a pending move.
         var versions = HiddenNames.VersionsOf(held.Name);
         if (held.Displaces is { Versions: not null } && s.Prepared.TryGetValue(versions, out var heldVersions))
             return Await(heldVersions, reply is null ? null : new Unknown(s.Self!.Id, held.Op), facts);
@@ -216,13 +218,11 @@ public static class MoveRules
         return KeyHistory.Keep(s, held.Name, decision, held.Displaces?.Bucket) with { Until = leaves?.Number };
     }
 
-    /// <summary>
-    /// A sub-directory is settled by the mover, once it knows its new parent: until then the old one answers for it.
-    /// </summary>
+    /// <summary>Settles a file's move. The mover settles a sub-directory's, after updating its parent id.</summary>
     private static ImmutableArray<Effect> Settling(DirectoryId source, OpId op, DirectoryEntry? entry) =>
         entry is ChildEntry ? [] : [new Effect.SendCommand(new SettleMove(source, new Call(op, 0, Caller.Root)))];
 
-    /// <summary>In the source: the target knows.</summary>
+    /// <summary>Discards a move's outcome once the target has it. Runs in the source directory.</summary>
     public static Decision SettleMove(DirectoryState s, SettleMove c, Facts facts)
     {
         var done = c.Done();
@@ -231,24 +231,24 @@ public static class MoveRules
             : Decision.Answer(done);
     }
 
-    /// <summary>In the source: how was it decided? A renaming that it has not seen is aborted for ever.</summary>
+    /// <summary>Reports a move's outcome, permanently aborting an unknown move. Runs in the source.</summary>
     public static Decision AskMove(DirectoryState s, AskMove c, Facts facts)
     {
         var op = c.Call.Op;
         if (s.Moves.TryGetValue(op, out var outcome))
             return Decision.Answer(new MoveDecided(c.Directory, op, c.Name, outcome.Entry));
         var never = new MoveDecided(c.Directory, op, c.Name, null);
-        // of an operation that was answered no commit is accepted any more
+        // No commit is accepted for an operation that was already answered.
         if (s.Life == Life.Gone || s.Seen.AnswerTo(op) is MoveRefused || s.Seen.IsAnswered(op))
             return Decision.Answer(never);
-        // the renaming is over, and the question is an old one
+        // The move has finished, and the query is stale.
         if (s.Seen.AnswerTo(op) is not null)
             return Decision.Nothing;
         const string Text = "the renaming took too long and was given up";
         return Decision.Accept(new MoveAborted(c.StampAt(facts), Errno.Busy, Text), never);
     }
 
-    /// <summary>In a sub-directory that was renamed.</summary>
+    /// <summary>Records the new parent of a moved directory. Runs in that directory.</summary>
     public static Decision SetParent(DirectoryState s, SetParent c, Facts facts)
     {
         if (s.Life is Life.Unborn or Life.Gone)
@@ -275,11 +275,11 @@ public static class MoveRules
             _ => null,
         };
 
-    /// <summary>The caller is to ask again; the source is asked how it decided.</summary>
+    /// <summary>Makes the caller retry, and queries the source if the reservation has timed out.</summary>
     private static Decision Await(PreparedMove held, object? reply, Facts facts) =>
         new([], reply, Questions(held, facts));
 
-    /// <summary>Asked only after a time, because the question ends what its source has not seen yet.</summary>
+    /// <summary>Queries the source only after a timeout, because the query aborts an uncommitted move.</summary>
     private static ImmutableArray<Effect> Questions(PreparedMove held, Facts facts)
     {
         if (facts.Now - held.At <= facts.Settings.SealTimeout)

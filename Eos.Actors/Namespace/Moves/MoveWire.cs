@@ -9,7 +9,7 @@ using static Eos.Namespace.EntryShapes;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of renamings from one directory into another.</summary>
+/// <summary>Serializes the messages, events and state of renames between directories.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoveWire
 {
@@ -216,7 +216,6 @@ public static class MoveWire
             ),
         ];
 
-    /// <summary>A snapshot's part.</summary>
     public static void WriteState(DirectoryState s, FieldWriter w)
     {
         w.Parts(20, PreparedCodec, s.Prepared.Values);

@@ -9,13 +9,13 @@ using static Eos.Namespace.MoverProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Moves directories into other directories, one after the other: one actor of the cluster, entity `mover` of the shard
-/// type `mover`.
+/// Moves directories between parents, one at a time. The cluster has a single instance, the sharded entity
+/// <c>mover</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Mover : ReceivePersistentActor, IWithTimers
 {
-    /// <summary>Shard type, entity and persistence id: never changes.</summary>
+    /// <summary>The shard type, entity id and persistence id. Must never change.</summary>
     public const string Name = "mover";
 
     private const long SnapshotEvery = 100;
@@ -29,7 +29,7 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
     private MoverRules? _rules;
     private IEnumerator<MoverQuestion>? _questions;
 
-    /// <param name="retry">An unanswered question is asked again after this time.</param>
+    /// <param name="retry">The interval after which an unanswered request is resent.</param>
     public Mover(IActorRef directories, TimeSpan retry)
     {
         _directories = directories;
@@ -59,10 +59,10 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
     public static Props Props(IActorRef directories, TimeSpan retry) =>
         Akka.Actor.Props.Create(() => new Mover(directories, retry));
 
-    /// <summary>What was not stored may be done twice at once.</summary>
+    /// <summary>Stops the actor, because a move that was not persisted could run twice concurrently.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Context.Stop(Self);
 
-    /// <summary>A restart would reuse the numbers of events that are under way.</summary>
+    /// <summary>Stops instead: a restart would reuse the sequence numbers of events in flight.</summary>
     protected override void PreRestart(Exception reason, object message)
     {
         base.PreRestart(reason, message);
@@ -84,7 +84,6 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         StartNextMove();
     }
 
-    /// <summary>Begins the next move, if none is under way.</summary>
     private void StartNextMove()
     {
         if (_state.Current is not null || !_waiting.TryDequeue(out var order))
@@ -94,7 +93,7 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         Persist(begun, _ => RunMove());
     }
 
-    /// <summary>From the first question on; after a restart what has happened is answered as it was.</summary>
+    /// <summary>Runs the current move from its first step. Completed steps return their earlier replies.</summary>
     private void RunMove()
     {
         if (_state.Current is not { } order)
@@ -139,7 +138,7 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         Timers.StartSingleTimer("repeat", new Repeat(), _retry);
     }
 
-    /// <summary>Unknown is no answer: the question is asked again.</summary>
+    /// <summary>Continues the move with a reply. <c>Unknown</c> is ignored, so that the request is resent.</summary>
     private void HandleReply(DirectoryProtocol.IReply reply)
     {
         if (_questions?.Current is not { Answer: null } question || reply is DirectoryProtocol.Unknown)
@@ -150,6 +149,6 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         AskNext();
     }
 
-    /// <summary>Ask again for what was not answered. Never leaves the process.</summary>
+    /// <summary>A local timer message that resends the unanswered request.</summary>
     private sealed record Repeat;
 }

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>A sub-directory, the directory and name that it has, and those that it is to have.</summary>
+/// <summary>Describes the move of a sub-directory: its current parent and name, and the new ones.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DirectoryMove(
     DirectoryId Source,
@@ -14,22 +14,22 @@ public sealed record DirectoryMove(
     string NewName
 )
 {
-    /// <summary>Null: it is no exchange. In an exchange, <see cref="Child"/> is 0 for a file.</summary>
+    /// <summary>The other entry of an exchange, or null. In an exchange, <see cref="Child"/> is 0 for a file.</summary>
     internal DirectoryProtocol.Counterpart? Exchanges { get; init; }
 }
 
 /// <summary>
-/// Moving a directory into another directory. One entity does all such moves, one after the other, so that no two of
-/// them can make a circle; renaming within a directory needs it not. A gateway repeats its order until it is answered.
+/// Defines the messages for moving a directory to another parent. One entity runs these moves serially, so they cannot
+/// form a cycle; renames within a directory bypass it. A gateway retries until it gets a reply.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoverProtocol
 {
-    // commands
+    // Commands.
 
     public sealed record MoveDirectory(DirectoryProtocol.Call Call, DirectoryMove Move);
 
-    // replies
+    // Replies.
 
     public interface IReply
     {
@@ -40,26 +40,26 @@ public static class MoverProtocol
 
     public sealed record NotMoved(OpId Op, Errno Why, string Text) : IReply;
 
-    // events
+    // Events.
 
     public interface IEvent;
 
     /// <summary>
-    /// This one is done now. Until it has ended, a mover that wakes begins it again: each step happens once.
+    /// Records the start of a move. A recovered mover reruns an unfinished move, whose steps are idempotent.
     /// </summary>
-    /// <param name="Number">Grows by one with each.</param>
+    /// <param name="Number">The sequence number of the move.</param>
     public sealed record MoveBegun(DirectoryProtocol.Call Call, DirectoryMove Move, ulong Number) : IEvent;
 
-    /// <param name="Why">None: it has happened.</param>
+    /// <param name="Why">The error, or <c>None</c> if the move succeeded.</param>
     public sealed record MoveEnded(OpId Op, Errno Why, string Text) : IEvent;
 
-    // state
+    // State.
 
-    /// <summary>What is being done, and how the last ones ended: also the snapshot.</summary>
-    /// <param name="Begun">How many were begun.</param>
+    /// <summary>The mover's state and snapshot: the current move and the most recent results.</summary>
+    /// <param name="Begun">The number of moves started so far.</param>
     public sealed record MoverState(MoveBegun? Current, ImmutableArray<MoveEnded> Ended, ulong Begun)
     {
-        /// <summary>Ends that are remembered, for gateways that ask again.</summary>
+        /// <summary>The max number of results kept for gateways that retry.</summary>
         public const int MaxEnded = 1000;
 
         public static readonly MoverState Idle = new(null, [], 0);
@@ -76,10 +76,10 @@ public static class MoverProtocol
                 _ => throw new InvalidOperationException($"no fold for {e.GetType().Name}"),
             };
 
-        /// <summary>What begins when an order is next.</summary>
+        /// <summary>Returns the event that starts a request as the next move.</summary>
         public MoveBegun Next(MoveDirectory order) => new(order.Call, order.Move, Begun + 1);
 
-        /// <summary>The answer to an order that was carried out before; null: it was not, or long ago.</summary>
+        /// <summary>Returns the reply to a recently finished move, or null if none is remembered.</summary>
         public IReply? AnswerTo(OpId op) => Ended.LastOrDefault(e => e.Op == op) is not { } end ? null : ReplyOf(end);
 
         public static IReply ReplyOf(MoveEnded end) =>

@@ -6,7 +6,7 @@ using static Eos.Namespace.MoverProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>A question to one directory, and its answer.</summary>
+/// <summary>A request from the mover to one directory, and its reply.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MoverQuestion(IForDirectory message, OpId op)
 {
@@ -16,23 +16,22 @@ public sealed class MoverQuestion(IForDirectory message, OpId op)
 }
 
 /// <summary>
-/// One move of a directory, told as the questions that it asks: whoever runs it answers each before asking for the
-/// next. Run again from the beginning after a crash: what has happened is answered as it was.
+/// Yields the requests that make up one directory move. The caller sets each reply before advancing. After a crash the
+/// move is rerun from the start, and completed steps return their earlier replies.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
 {
-    /// <summary>More directories than there can be on a way to the root.</summary>
+    /// <summary>An upper bound on the number of ancestors of a directory.</summary>
     private const int MaxDepth = EosPath.MaxPath;
 
     private readonly DirectoryMove _move = order.Move;
 
-    /// <summary>How it ended.</summary>
     public MoveEnded End { get; private set; } = new(order.Call.Op, Errno.None, "");
 
     public IEnumerable<MoverQuestion> Run()
     {
-        // before the walk: a move that has happened has changed the way, and must be completed
+        // Check this before the cycle check: a committed move has changed the ancestry and must be completed.
         var look = new Lookup(_move.Source, newOp(), _move.Name, order.Call.Op);
         var seen = new MoverQuestion(look, look.Op);
         yield return seen;
@@ -86,7 +85,7 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
             yield return question;
     }
 
-    /// <param name="entry">Null: there is none, or it is settled.</param>
+    /// <param name="entry">The moved entry, or null if there is none or it is already settled.</param>
     private IEnumerable<MoverQuestion> Settle(DirectoryEntry? entry, DirectoryId from, DirectoryId to)
     {
         foreach (var question in entry is ChildEntry child ? Adopt(child, to) : [])
@@ -95,9 +94,7 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
             yield return Ask(new SettleMove(from, order.Call with { Caller = Caller.Root }));
     }
 
-    /// <summary>
-    /// From the target to the root: none of them may be what is moved. Nobody else changes the way meanwhile.
-    /// </summary>
+    /// <summary>Walks up to the root to rule out a cycle. No other move can change the path meanwhile.</summary>
     private IEnumerable<MoverQuestion> Climb(DirectoryId at, DirectoryId moved)
     {
         if (moved == default)
@@ -128,7 +125,7 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
         End = End with { Why = Errno.Loop, Text = "the way to the root has no end" };
     }
 
-    /// <summary>The directory learns who is above it; one that was never begun is begun so.</summary>
+    /// <summary>Sets the moved directory's parent, initializing the directory first if necessary.</summary>
     private IEnumerable<MoverQuestion> Adopt(ChildEntry child, DirectoryId parent)
     {
         var set = new SetParent(child.Id, new Call(newOp(), 0, Caller.Root), parent, order.Number);

@@ -5,7 +5,7 @@ using static Eos.Namespace.MoverProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of what the mover is told, answers and remembers.</summary>
+/// <summary>Serializes the mover's messages, events and snapshots.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoverWire
 {

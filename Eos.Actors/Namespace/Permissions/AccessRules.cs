@@ -24,11 +24,11 @@ public static class AccessRules
     public static bool May(Caller caller, DirectoryRecord directory, Intent intent) =>
         Check(caller, directory, intent) is null;
 
-    /// <summary>In a directory, whatever the entry.</summary>
+    /// <summary>Checks an action on the directory, regardless of any entry.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent) =>
         Judge(caller, directory, intent, null, null);
 
-    /// <summary>With one of a directory's entries, or with a name that it does not have.</summary>
+    /// <summary>Checks an action on an entry, or on a nonexistent name if <c>entry</c> is null.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, DirectoryEntry? entry) =>
         entry switch
         {
@@ -49,11 +49,10 @@ public static class AccessRules
             _ => throw new InvalidOperationException($"no owner of {entry.GetType().Name}"),
         };
 
-    /// <summary>With one of a directory's files.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, FileRecord file) =>
         Judge(caller, directory, intent, file.Owner, file);
 
-    /// <param name="file">The current file. Null: it has been removed, and its directory decides.</param>
+    /// <param name="file">The current file, or null if it was removed and the directory's rights apply.</param>
     internal static VersionAccess ForVersions(
         Caller caller,
         DirectoryRecord directory,
@@ -66,13 +65,13 @@ public static class AccessRules
             JudgeRights(caller, directory, Intent.Delete, file?.File.Owner ?? directory.Owner, file?.File) is null
         );
 
-    /// <summary>A file that is open stays so through changes of modes and rules, but for `i` and a retention.</summary>
+    /// <summary>Checks a write to an open file. Only the immutable flag and object lock still apply.</summary>
     internal static Refusal? CheckHeldOpen(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         !caller.IsRoot && RightsOf(caller, directory, file).Grants(AclFlags.Immutable)
             ? Immutable
             : RetentionRules.Validate(caller, Intent.Update, file);
 
-    /// <summary>All that the rules say about a caller, in a directory and with one of its files.</summary>
+    /// <summary>Returns the rights that the ACLs give the caller in a directory and, optionally, a file.</summary>
     public static AclRights RightsOf(Caller caller, DirectoryRecord directory, FileRecord? file = null)
     {
         if (caller.Token is { } token)
@@ -91,7 +90,7 @@ public static class AccessRules
         );
     }
 
-    /// <summary>The directory's rules, with those of the directory that it is linked to and of its space.</summary>
+    /// <summary>Returns the directory's ACLs merged with those of its linked directory and its space.</summary>
     private static EntryAcl AclOf(Caller caller, DirectoryRecord directory)
     {
         if (caller.SpaceRules.IsEmpty && caller.Links.IsEmpty)
@@ -183,7 +182,7 @@ public static class AccessRules
         };
     }
 
-    /// <summary>A hard link opens its file as far as the file's mode says, and nothing else in its home.</summary>
+    /// <summary>Checks access through a hard link. The file's mode decides; its home stays inaccessible.</summary>
     private static Refusal? JudgeLinked(Caller caller, DirectoryRecord home, Intent intent, FileRecord? file)
     {
         var rights = RightsOf(caller, home, file);
@@ -203,8 +202,7 @@ public static class AccessRules
         return isAllowed ? null : new Refusal(Errno.AccessDenied, "no permission for the file of this hard link");
     }
 
-    /// <summary>A rule of the version itself still denies reading, so that a new file never opens the old contents.
-    /// </summary>
+    /// <summary>Checks access to a version. Its own deny rules apply, so a new file cannot expose it.</summary>
     private static Refusal? JudgeVersion(VersionAccess access, Intent intent, AclRights own) =>
         intent switch
         {
@@ -221,7 +219,7 @@ public static class AccessRules
     private static bool IsVersion(FileEntry entry) =>
         EntryRoles.OfFile(EntryRole.VersionDirectory, entry.Name, entry.File) == EntryRole.FileVersion;
 
-    /// <summary>All steps of an upload in parts need only the permission to create a file.</summary>
+    /// <summary>Checks for the caller's own multipart upload, whose steps need only the create right.</summary>
     private static bool IsOwnUpload(Caller caller, DirectoryRecord directory, Owner? ofFile) =>
         directory.HoldsParts()
         && directory.Owner.Uid == OwnershipRules.OwnerOfNew(caller, directory).Uid
@@ -243,7 +241,7 @@ public static class AccessRules
         return !rights.Denies(AclFlags.Read) && (bits.HasFlag(Need.Read) || rights.Grants(AclFlags.Read));
     }
 
-    /// <summary>A private file outside a POSIX tree also needs what its directory asks for.</summary>
+    /// <summary>Checks a read by the file's mode and, outside a POSIX tree, by the directory's rights too.</summary>
     private static bool MayReadByMode(
         Caller caller,
         DirectoryRecord directory,
@@ -254,7 +252,7 @@ public static class AccessRules
         caller.IsDaemon
         || (MayUse(caller, file, Need.Read, bits, rights) && (directory.IsPosix() || MayRead(caller, bits, rights)));
 
-    /// <summary>A rule that only lets a caller pass through a directory opens no file there by its mode.</summary>
+    /// <summary>Checks a file's mode. An ACL that grants only traversal gives no access through the mode.</summary>
     private static bool MayUse(Caller caller, FileRecord file, Need need, Need bits, AclRights rights)
     {
         var passesOnly =
@@ -263,7 +261,7 @@ public static class AccessRules
             && PosixRules.Allows(caller, passesOnly ? file with { Mode = 0 } : file, need, rights);
     }
 
-    /// <summary>A new file of the same name never opens the versions of a private one.</summary>
+    /// <summary>Checks a private version's own mode, so that a new file of that name cannot expose it.</summary>
     private static Refusal? JudgeVersionMode(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
     {
         var user = caller.Token?.Issuer is { } issuer ? WithoutToken(issuer, caller) : caller;
@@ -310,8 +308,8 @@ public static class AccessRules
             Links = bearer.Links,
         };
 
-    /// <summary>In a sticky directory only the owner of the entry or of the directory may take it away.</summary>
-    /// <param name="of">Whose the entry is; null: there is none.</param>
+    /// <summary>Checks the sticky bit: only the entry's or directory's owner may remove or replace it.</summary>
+    /// <param name="of">The entry's owner, or null if there is no entry.</param>
     private static Refusal? ValidateTaking(Caller caller, DirectoryRecord directory, Owner? of)
     {
         if ((directory.Mode & Permission.Sticky) == 0 || of is not { } owner)

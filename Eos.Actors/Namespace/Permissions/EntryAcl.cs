@@ -4,22 +4,22 @@ using Eos.Api;
 
 namespace Eos.Namespace;
 
-/// <summary>The rules that an entry's attributes hold, taken apart.</summary>
+/// <summary>The ACLs parsed from an entry's attributes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
 {
     public const string SysKey = AttributeKeys.SysAcl;
     public const string UserKey = AttributeKeys.UserAcl;
 
-    /// <summary>Where it is set, `user.acl` counts.</summary>
+    /// <summary>The attribute that enables <c>user.acl</c>.</summary>
     public const string EvaluateKey = "sys.eval.useracl";
 
-    /// <summary>With whom an owner shares where `user.acl` does not count. It counts beside all other rules.</summary>
+    /// <summary>The attribute for an owner's shares where <c>user.acl</c> is off. Adds to other ACLs.</summary>
     internal const string OwnerKey = AttributeKeys.OwnerAcl;
 
     public static readonly EntryAcl None = new(RuleSet.None, RuleSet.None, false);
 
-    /// <summary>The rules of <see cref="OwnerKey"/>.</summary>
+    /// <summary>The rules parsed from <see cref="OwnerKey"/>.</summary>
     internal RuleSet Shared { get; init; } = RuleSet.None;
 
     public bool IsEmpty => Sys.IsEmpty && Shared.IsEmpty && (User.IsEmpty || !EvaluatesUser);
@@ -41,13 +41,12 @@ public sealed record EntryAcl(RuleSet Sys, RuleSet User, bool EvaluatesUser)
     }
 }
 
-/// <summary>The rules of a directory.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryAcl
 {
     extension(DirectoryRecord directory)
     {
-        /// <summary>The rules of its attributes, taken apart once: they are wanted at every create.</summary>
+        /// <summary>The directory's ACLs, parsed once and cached because every create needs them.</summary>
         public EntryAcl Acl => directory.Derive(EntryAcl.Parse);
     }
 }

@@ -8,20 +8,18 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Changing what an entry is: its mode, its owner. Of a directory by its own rules, of a file by those of its directory
-/// and its own. EPERM; null: allowed.
+/// Decides on changes to an entry's mode and owner. A directory is governed by its own ACLs, a file by its directory's
+/// and its own. Checks return EPERM, or null if allowed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipRules
 {
-    /// <summary>
-    /// A directory with this attribute masks every mode that is given, and then nobody is kept from giving one.
-    /// </summary>
+    /// <summary>The directory attribute that masks every new mode. Where it is set, <c>!m</c> does not apply.</summary>
     public const string MaskKey = "sys.mask";
 
     public const string OwnerKey = "sys.owner.auth";
 
-    /// <summary>In a mode that is given: sub-directories are not to take over attributes (EOS's 4000).</summary>
+    /// <summary>The mode flag that stops sub-directories from inheriting attributes (4000 in EOS).</summary>
     public const uint NoInheritance = 0x800;
 
     private const uint Bits = 0x1ff;
@@ -49,7 +47,7 @@ public static class OwnershipRules
         );
     }
 
-    /// <summary>A program may run as its owner only by his will, and in a group only if he is in it.</summary>
+    /// <summary>Limits set-ID bits: only the owner may set them, and setgid only as a group member.</summary>
     internal static uint AllowedSetIds(Caller caller, Owner owner, uint wanted)
     {
         if (caller.IsRoot)
@@ -73,7 +71,7 @@ public static class OwnershipRules
         );
     }
 
-    /// <summary>In the parent, which decides about removing and renaming by the owner.</summary>
+    /// <summary>Updates the parent's copy of a child's owner and mode, used for removals and renames.</summary>
     public static Decision ChildIs(DirectoryState s, ChildIs c, Facts facts)
     {
         var child = s.Entries.ChildOf(c.Child);
@@ -92,7 +90,7 @@ public static class OwnershipRules
         return [new Effect.SendCommand(new ChildIs(self.Parent, call, self.Id, owner, mode))];
     }
 
-    /// <summary>The owner unless rules say `!m`, and whoever has `m`.</summary>
+    /// <summary>Allows a mode change for the owner, unless denied by !m, and for anyone granted m.</summary>
     public static Refusal? MayChangeMode(Caller caller, DirectoryRecord directory, FileRecord? file)
     {
         if (caller.IsRoot || caller.IsAdmin)
@@ -105,8 +103,8 @@ public static class OwnershipRules
     }
 
     /// <summary>
-    /// Those with `c` in `sys.acl`. With `c` in `user.acl` an owner may give a file away, but no directory, and others
-    /// may take: to themselves and a group of theirs. With POSIX permissions an owner may choose a group of his.
+    /// Allows an owner change with <c>c</c> in <c>sys.acl</c>. With <c>c</c> in <c>user.acl</c>, owners may give away
+    /// files (not directories) and others may take ownership. POSIX owners may switch to one of their groups.
     /// </summary>
     public static Refusal? MayChangeOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted)
     {
@@ -128,8 +126,8 @@ public static class OwnershipRules
     }
 
     /// <summary>
-    /// `sys.acl` with `A`, other `sys.*` with `X`, `user.*` as owner; a sudoer all. A link to another directory brings
-    /// its rules, and needs both.
+    /// Checks an attribute change: <c>sys.acl</c> needs <c>A</c>, other <c>sys.*</c> keys <c>X</c>, and <c>user.*</c>
+    /// ownership; sudoers are exempt. A link to another directory imports its ACLs and needs both rights.
     /// </summary>
     public static Refusal? ChangeAttribute(Caller caller, DirectoryRecord directory, FileRecord? file, string key)
     {
@@ -150,8 +148,8 @@ public static class OwnershipRules
     }
 
     /// <summary>
-    /// Whose a new entry is: the caller's, or the directory owner's where <see cref="OwnerKey"/> names the caller as
-    /// `protocol:name`, or everybody as `*`.
+    /// Returns the owner of a new entry: the caller, or the directory's owner if <see cref="OwnerKey"/> lists the
+    /// caller as <c>protocol:name</c> or is <c>*</c>.
     /// </summary>
     public static Owner OwnerOfNew(Caller caller, DirectoryRecord directory) =>
         AttributeRules.Effective(caller, directory).TryGetValue(OwnerKey, out var listed)
@@ -162,7 +160,7 @@ public static class OwnershipRules
                 (directory.SetIds & SetIds.Group) != 0 && directory.IsPosix() ? directory.Owner.Gid : caller.Gid
             );
 
-    /// <summary>An owner may share what he could open to everybody by its mode.</summary>
+    /// <summary>Allows owners to share an entry only if they could make it public through its mode.</summary>
     internal static Refusal? MayShare(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         caller.Uid == (file?.Owner ?? directory.Owner).Uid
         && caller.Token is null
@@ -171,14 +169,14 @@ public static class OwnershipRules
             ? MayChangeMode(caller, directory, file)
             : No($"only an owner shares, and not under {MaskKey}; a file needs POSIX permissions");
 
-    /// <summary>`sys.*` is shown to those who may change some of it.</summary>
+    /// <summary>Checks whether the caller may see <c>sys.*</c> attributes, by being allowed to change some.</summary>
     public static bool SeesSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file = null) =>
         caller.IsRoot
         || caller.IsSudoer
         || caller.IsAdmin
         || AccessRules.RightsOf(caller, directory, file).Grants(AclFlags.SysAcl | AclFlags.SysAttributes);
 
-    /// <summary>Null: not an octal number of at most four digits.</summary>
+    /// <summary>Parses an octal number of at most four digits. Returns null if the text is invalid.</summary>
     public static uint? Octal(string text)
     {
         if (text.Length is 0 or > 4 || text.Any(c => c is < '0' or > '7'))
@@ -186,7 +184,7 @@ public static class OwnershipRules
         return text.Aggregate(0u, (value, c) => value * 8 + (uint)(c - '0'));
     }
 
-    /// <summary>The file that a command names, or null for the directory itself.</summary>
+    /// <summary>Returns the file that a command names, or a null file if it names the directory itself.</summary>
     internal static (FileRecord? File, Refusal? Refusal) FindFileOrSelf(DirectoryState s, IOwnershipCommand c)
     {
         if (c.Name.Length == 0)

@@ -6,17 +6,17 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>The mode and the ACLs of what is created or overwritten where POSIX permissions count.</summary>
+/// <summary>Computes the mode and ACLs of new and overwritten entries under POSIX permissions.</summary>
 internal static class PosixCreation
 {
-    /// <summary>Of an unfinished upload that has asked for no mode: private, until it gets its name.</summary>
+    /// <summary>The private placeholder mode of an unpublished upload that requested no mode.</summary>
     private const uint Undecided = Permission.Sticky | 0x180;
 
     private const uint Bits = 0x1ff,
         SharedWriting = 0x12,
         NoExecution = 0x1b6;
 
-    /// <param name="wanted">Null: the default. Those who may write in the directory may then write the file.</param>
+    /// <param name="wanted">The mode, or null for a default that the directory's writers can write.</param>
     public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, Facts facts)
     {
         var standard = (uint)facts.Settings.FileMode;
@@ -29,7 +29,7 @@ internal static class PosixCreation
         return wanted ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & SharedWriting : 0));
     }
 
-    /// <summary>A file with the access ACL that it gets from its directory.</summary>
+    /// <summary>Returns the file with the access ACL that it inherits from its directory.</summary>
     public static FileRecord WithAcl(DirectoryRecord directory, FileRecord file) =>
         DefaultOf(directory) is { IsExtended: true } acl && !file.IsLink
             ? file with
@@ -38,9 +38,9 @@ internal static class PosixCreation
             }
             : file;
 
-    /// <summary>An upload that overwrites a file is a write into it, unless it is the copy of a private one.</summary>
-    /// <param name="old">Null: the name is new.</param>
-    /// <param name="isPrivateCopy">It keeps the owner and the mode of its open.</param>
+    /// <summary>Sets an upload's permissions. An overwrite keeps the old owner and mode, like a write.</summary>
+    /// <param name="old">The overwritten file, or null if the name is new.</param>
+    /// <param name="isPrivateCopy">Whether it copies a private file and keeps the open's owner and mode.</param>
     public static FileRecord Committed(DirectoryRecord directory, FileRecord? old, FileRecord file, bool isPrivateCopy)
     {
         if (isPrivateCopy)
@@ -50,7 +50,7 @@ internal static class PosixCreation
         return PosixRules.Counts(directory, old) ? file with { Owner = old.Owner, Mode = old.Mode } : file;
     }
 
-    /// <summary>The same for a staged upload: the events that come before its rename.</summary>
+    /// <summary>Returns the events that set a staged upload's owner, mode and ACLs before its rename.</summary>
     public static ImmutableArray<IEvent> Publish(
         DirectoryRecord directory,
         FileEntry upload,
@@ -76,8 +76,8 @@ internal static class PosixCreation
             : [];
     }
 
-    /// <summary>A new directory, with what it takes over even from one that passes on nothing else.</summary>
-    /// <param name="wanted">Null: it has the mode of its parent.</param>
+    /// <summary>Applies POSIX inheritance to a new directory, even if attribute inheritance is off.</summary>
+    /// <param name="wanted">The requested mode, or null for the parent's.</param>
     public static DirectoryRecord Directory(DirectoryRecord parent, DirectoryRecord seed, uint? wanted)
     {
         if (!parent.IsPosix())
@@ -87,7 +87,7 @@ internal static class PosixCreation
         if (acl is not null)
             seed = seed with { Mode = (seed.Mode & ~Bits) | (Masked(wanted ?? Bits, acl) & Bits) };
 
-        // The group bits of a mode that is taken over are the mask of the parent's ACL, which must come with them.
+        // The group bits of an inherited mode are the mask of the parent's ACL, so the ACL must be inherited too.
         var access =
             acl is not null ? (acl.IsExtended ? acl.StoredText : null)
             : wanted is null ? parent.Attributes.GetValueOrDefault(PosixAcl.AccessKey)

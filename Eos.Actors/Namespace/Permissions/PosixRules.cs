@@ -7,9 +7,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Where a file's own mode counts, and what it allows. That is so in a directory with <see cref="Key"/>, which is
-/// always
-/// inherited, and for a private file that has left one: it takes the attribute along.
+/// Enforces per-file modes. They apply in directories with <see cref="Key"/>, which is always inherited, and to private
+/// files moved out of such a directory, which take the attribute along.
 /// </summary>
 internal static class PosixRules
 {
@@ -28,15 +27,15 @@ internal static class PosixRules
     public static bool IsPrivate(DirectoryRecord directory, FileRecord file) =>
         (file.Mode & OthersRead) == 0 && Counts(directory, file);
 
-    /// <summary>What mode and POSIX ACL of a directory give to a caller.</summary>
+    /// <summary>Returns the permissions that a directory's mode and POSIX ACL give the caller.</summary>
     public static Need BitsOf(Caller caller, DirectoryRecord directory) =>
         BitsOf(caller, directory.Owner, directory.Mode, directory.Attributes);
 
     /// <summary>
-    /// Whether the caller may read or write a file whose mode counts. The file's own EOS rules grant as they say. Those
-    /// of its directory and tokens grant what its owner has, but never open a file that only its owner may use.
+    /// Checks whether the caller may read or write a file whose mode applies. The file's own EOS ACLs apply in full.
+    /// Directory ACLs and tokens grant at most the owner's permissions, and none on an owner-only file.
     /// </summary>
-    /// <param name="granted">What the EOS rules of directory and file, or a token, grant together.</param>
+    /// <param name="granted">The combined rights from the directory's and file's EOS ACLs, or a token.</param>
     public static bool Allows(Caller caller, FileRecord file, Need need, AclRights granted)
     {
         var flag = need == Need.Read ? AclFlags.Read : AclFlags.Write;
@@ -63,9 +62,7 @@ internal static class PosixRules
             );
     }
 
-    /// <summary>
-    /// A file that its owner has open for writing stays writable for him, whatever its mode is by now.
-    /// </summary>
+    /// <summary>Returns the entry as writable for its owner, who has it open, whatever its mode is now.</summary>
     public static DirectoryEntry? AsOpened(Caller caller, DirectoryEntry? entry) =>
         entry is FileEntry { File: var file } own && file.Owner.Uid == caller.Uid
             ? own with
@@ -74,15 +71,15 @@ internal static class PosixRules
             }
             : entry;
 
-    /// <summary>A file as it leaves its directory.</summary>
+    /// <summary>Marks a private file that leaves its directory, so that its mode still applies.</summary>
     public static FileRecord Leaving(DirectoryRecord directory, FileRecord file) =>
         IsPrivate(directory, file) ? file with { Attributes = file.Attributes.SetItem(Key, Posix) } : file;
 
-    /// <summary>A file as it is renamed into a directory.</summary>
+    /// <summary>Removes the per-file POSIX marker from a file that moves into a POSIX directory.</summary>
     public static FileRecord Arriving(DirectoryRecord directory, FileRecord file) =>
         directory.IsPosix() ? file with { Attributes = file.Attributes.Remove(Key) } : file;
 
-    /// <summary>The event that stores the access ACL of a command, and the mode that follows from it.</summary>
+    /// <summary>Stores a command's access ACL together with the mode derived from it.</summary>
     public static Decision SetAcl(DirectoryState s, SetAttributes c, FileRecord? file, Facts facts)
     {
         var (mode, setIds) = file is null ? (s.Self!.Mode, s.Self.SetIds) : (file.Mode, file.SetIds);
@@ -112,7 +109,7 @@ internal static class PosixRules
         return changed.Events.IsEmpty ? changed : changed.And(attributes);
     }
 
-    /// <summary>Null: a value that may be stored under that key, or a key of something else.</summary>
+    /// <summary>Returns an error if the attribute is a POSIX setting or ACL with an invalid value.</summary>
     public static Refusal? Check(string key, string value) =>
         key switch
         {
@@ -126,7 +123,7 @@ internal static class PosixRules
             _ => null,
         };
 
-    /// <summary>Whoever may change the mode may change the ACLs, where they count.</summary>
+    /// <summary>Allows a POSIX ACL change where such ACLs apply and the caller may change the mode.</summary>
     public static Refusal? MayChangeAcl(Caller caller, DirectoryRecord directory, FileRecord? file, string key) =>
         (file is null ? directory.IsPosix() : Counts(directory, file) && key == PosixAcl.AccessKey)
             ? OwnershipRules.MayChangeMode(caller, directory, file)

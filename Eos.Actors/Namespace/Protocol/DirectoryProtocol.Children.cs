@@ -3,30 +3,30 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-// The life of a directory, and its sub-directories. Removing a sub-directory takes three steps with one operation id:
-// Seal to the child (empty, takes nothing new), RemoveChild to the parent (the moment it happens), Bury to the child. A
-// child left sealed asks its parent (AskRemoved), whose answer is final: a removal it has not seen is RemovalAborted
-// there and never happens.
+// The directory lifecycle. Removing a sub-directory takes three steps with one operation id: Seal to the empty child,
+// RemoveChild to the parent (the commit point), and Bury to the child. A child that stays sealed sends AskRemoved to
+// its parent, whose reply is final: an unknown removal is recorded as RemovalAborted and never happens.
 public static partial class DirectoryProtocol
 {
-    // commands
+    // Commands.
 
-    /// <summary>Begins the life of a directory with these attributes; nothing happens if it has begun.</summary>
+    /// <summary>Initializes a directory from a seed record. Does nothing if it is already initialized.</summary>
     public sealed record Begin(DirectoryId Directory, Call Call, DirectoryRecord Seed) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.Begin(directory, this, facts);
     }
 
     /// <summary>
-    /// Makes a sub-directory. <paramref name="Mode"/> null: this directory's. Answered <see cref="ChildMade"/>.
+    /// Creates a sub-directory, with this directory's mode if <c>Mode</c> is null. The reply is
+    /// <see cref="ChildMade"/>.
     /// </summary>
     public sealed record MakeChild(DirectoryId Directory, Call Call, string Name, DirectoryId Child, uint? Mode)
         : INamedCommand
     {
-        /// <summary>The directory whose owner, mode, times and attributes root wants it to have. Null: none.</summary>
+        /// <summary>The directory whose owner, mode, times and attributes root wants copied, or null.</summary>
         internal DirectoryRecord? Template { get; init; }
 
-        /// <summary>It gets POSIX permissions, if the caller may change its mode.</summary>
+        /// <summary>Whether to enable POSIX permissions, if the caller may change the new directory's mode.</summary>
         internal bool IsPosix { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
@@ -34,7 +34,7 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.MakeChild(directory, this, facts);
     }
 
-    /// <summary>Takes away the name of a sealed child.</summary>
+    /// <summary>Removes the entry of a sealed sub-directory.</summary>
     public sealed record RemoveChild(DirectoryId Directory, Call Call, string Name, DirectoryId Child) : INamedCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
@@ -43,10 +43,10 @@ public static partial class DirectoryProtocol
             RemovalRules.RemoveChild(directory, this, facts);
     }
 
-    /// <summary>An empty directory takes nothing new until it is buried or its parent says it stays.</summary>
+    /// <summary>Closes an empty directory to new entries until its removal is completed or aborted.</summary>
     public sealed record Seal(DirectoryId Directory, Call Call) : ICommand
     {
-        /// <summary>A directory is not empty while an entry is on its way to it.</summary>
+        /// <summary>Returns all reserved names, because a directory with an incoming entry is not empty.</summary>
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => directory.Prepared.Keys;
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
@@ -54,30 +54,28 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => RemovalRules.Seal(directory, this, facts);
     }
 
-    /// <summary>The parent has taken away the name: the end.</summary>
+    /// <summary>Marks a directory as removed after its parent has removed its entry.</summary>
     public sealed record Bury(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => RemovalRules.Bury(directory, this, facts);
     }
 
-    /// <summary>
-    /// A child asks what became of the removal that sealed it. Answered <see cref="RemovalDecided"/>.
-    /// </summary>
+    /// <summary>Asks the parent for the outcome of a removal. The reply is <see cref="RemovalDecided"/>.</summary>
     public sealed record AskRemoved(DirectoryId Directory, Call Call, DirectoryId Child, OpId Removal) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             RemovalRules.AskRemoved(directory, this, facts);
     }
 
-    // replies
+    // Replies.
 
-    /// <param name="Seed">What the child is to begin with.</param>
+    /// <param name="Seed">The record with which to initialize the sub-directory.</param>
     public sealed record ChildMade(DirectoryId Directory, OpId Op, DirectoryRecord Seed) : IRememberedReply;
 
-    /// <param name="Removed">True: the child's name is gone. False: the removal will never happen.</param>
+    /// <param name="Removed">True if the entry was removed, false if the removal is aborted for good.</param>
     public sealed record RemovalDecided(DirectoryId Directory, OpId Op, OpId Removal, bool Removed) : IReply;
 
-    // events
+    // Events.
 
     public sealed record Begun(Stamp Stamp, DirectoryRecord Self) : IRepeatableEvent
     {
@@ -129,7 +127,7 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
     }
 
-    /// <summary>A removal that sealed a child was given up before it happened.</summary>
+    /// <summary>Records that the removal of a sealed sub-directory was aborted.</summary>
     public sealed record RemovalAborted(Stamp Stamp, DirectoryId Child, OpId Removal) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithAbortedRemoval(this);

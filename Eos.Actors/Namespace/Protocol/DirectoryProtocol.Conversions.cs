@@ -2,15 +2,14 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-// Storing a file in another layout. It stays the same file.
+// Layout conversion, which keeps the identity of the file.
 public static partial class DirectoryProtocol
 {
     /// <summary>
-    /// Opens a file for its own bytes in another layout: its places are written again and take over at the commit, if
-    /// nobody has written the file meanwhile. Answered <see cref="FileOpened"/>; EBUSY while it is being written. Root
-    /// only.
+    /// Opens a file to copy its data into another layout. The new locations take over at commit, unless the file was
+    /// written meanwhile. Root only. The reply is <see cref="FileOpened"/>, or EBUSY while the file is being written.
     /// </summary>
-    /// <param name="Plan">With the file's own number, and the open whose bytes are copied.</param>
+    /// <param name="Plan">The plan, with the file's own id and the open whose data is copied.</param>
     public sealed record OpenConversion(DirectoryId Directory, Call Call, string Name, OpenPlan Plan) : IFileCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;

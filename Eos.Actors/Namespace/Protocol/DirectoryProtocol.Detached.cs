@@ -8,30 +8,25 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-// Detached files: removed, in no directory any more (EOS: container 0), and kept by the one that they were removed from
-// until every filesystem has said that its bytes are gone (Fst.FstProtocol.ReplicaDropped). They count nowhere and have
-// no name that anybody could ask for; they are found by their numbers. A directory that was removed itself answers for
-// them too.
+// A detached file is removed (container 0 in EOS), but its last directory keeps the record until every filesystem has
+// confirmed the deletion (Fst.FstProtocol.ReplicaDropped). It counts toward no totals and can be found only by id. The
+// directory serves these records even after its own removal.
 public static partial class DirectoryProtocol
 {
-    /// <summary>
-    /// About files that were removed: judged in every phase of a directory's life, once it has begun.
-    /// </summary>
+    /// <summary>A command about removed files. It is accepted in every state of an initialized directory.</summary>
     public interface IDetachedCommand : IWholeCommand;
 
-    // commands
+    // Commands.
 
-    /// <summary>
-    /// Orders the deletion of a detached file's replicas again. ENOENT: there is no such file, or no longer.
-    /// </summary>
-    /// <param name="Forget">The record goes at once, whatever becomes of the replicas. Root only.</param>
+    /// <summary>Resends the deletion orders for a detached file. Fails with ENOENT if there is none.</summary>
+    /// <param name="Forget">Whether to drop the record without waiting for the deletions. Root only.</param>
     public sealed record DropDetached(DirectoryId Directory, Call Call, FileId File, bool Forget) : IDetachedCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             DetachedRules.DropDetached(directory, this, facts);
     }
 
-    /// <summary>These replicas wait for their deletion no longer, whatever becomes of them. Root only.</summary>
+    /// <summary>Discards pending replica deletions without waiting for their confirmation. Root only.</summary>
     public sealed record ForgetDeletions(DirectoryId Directory, Call Call, FsId Fs, ImmutableArray<FileId> Files)
         : IDetachedCommand
     {
@@ -39,9 +34,11 @@ public static partial class DirectoryProtocol
             DetachedRules.ForgetDeletions(directory, this, facts);
     }
 
-    // queries
+    // Queries.
 
-    /// <summary>Answered <see cref="DetachedFound"/>, by directories that are gone too.</summary>
+    /// <summary>
+    /// Looks up a detached file, even in a removed directory. The reply is <see cref="DetachedFound"/>.
+    /// </summary>
     public sealed record LookDetached(DirectoryId Directory, OpId Op, FileId File) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
@@ -49,14 +46,14 @@ public static partial class DirectoryProtocol
         IReply IQuery.Answer(DirectoryState directory) => new DetachedFound(Directory, Op, directory.DetachedOf(File));
     }
 
-    // replies
+    // Replies.
 
-    /// <param name="File">With the name that it had; null: there is none.</param>
+    /// <param name="File">The file under its last name, or null if it was not found.</param>
     public sealed record DetachedFound(DirectoryId Directory, OpId Op, FileEntry? File) : IReply;
 
-    // events
+    // Events.
 
-    /// <summary>A detached file and the orders to delete its replicas are forgotten.</summary>
+    /// <summary>Records that a detached file and its pending replica deletions were discarded.</summary>
     public sealed record DetachedDropped(Stamp Stamp, FileId File) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithDetachedDropped(File);
@@ -65,7 +62,7 @@ public static partial class DirectoryProtocol
     }
 }
 
-/// <summary>The bytes of what is said about files that were removed, and of what happened.</summary>
+/// <summary>Serializes the messages, events and state for detached files.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DetachedWire
 {
@@ -106,7 +103,6 @@ public static class DetachedWire
             ),
         ];
 
-    /// <summary>A snapshot's part.</summary>
     public static void WriteState(DirectoryState s, FieldWriter w) => w.Parts(23, PageStore.Page, s.Detached.Pages);
 
     public static DirectoryState ReadState(DirectoryState s, FieldReader r) =>

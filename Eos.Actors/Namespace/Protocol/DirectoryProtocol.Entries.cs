@@ -9,14 +9,14 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-// Entries that come without an upload: symbolic links and empty files; when files were last read; and what an
-// administrator says of a file's places and layout.
+// Entries that are created without an upload (symbolic links and empty files), access times, and administrative changes
+// to a file's locations and layout.
 public static partial class DirectoryProtocol
 {
-    // commands
+    // Commands.
 
-    /// <summary>Makes a symbolic link. <paramref name="Replace"/>: in place of a file or link of that name.</summary>
-    /// <param name="Target">Relative or absolute; need not be there.</param>
+    /// <summary>Creates a symbolic link. If <c>Replace</c> is set, it replaces a file or link of that name.</summary>
+    /// <param name="Target">A relative or absolute path, which need not exist.</param>
     public sealed record MakeLink(
         DirectoryId Directory,
         Call Call,
@@ -35,11 +35,11 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// Gives a file the present time, or makes an empty one. Answered <see cref="LinkMet"/> for a symbolic link.
+    /// Sets a file's time to now, or creates an empty file. The reply is <see cref="LinkMet"/> for a symbolic link.
     /// </summary>
-    /// <param name="File">The number of a new file.</param>
-    /// <param name="Layout">The layout of a new file.</param>
-    /// <param name="Truncate">Its bytes go.</param>
+    /// <param name="File">The id for a new file.</param>
+    /// <param name="Layout">The layout for a new file.</param>
+    /// <param name="Truncate">Whether to discard the file's contents.</param>
     public sealed record TouchFile(
         DirectoryId Directory,
         Call Call,
@@ -49,7 +49,7 @@ public static partial class DirectoryProtocol
         bool Truncate
     ) : IFileCommand
     {
-        /// <summary>Those of a new file. They are not judged: only gateways give any.</summary>
+        /// <summary>The attributes of a new file. They are not validated, because only gateways set them.</summary>
         internal ImmutableSortedDictionary<string, string> Attributes { get; init; } =
             Gateway.GatewayProtocol.NoOptions;
 
@@ -67,7 +67,7 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="Api.SetIds"/>
         internal uint SetIds { get; init; }
 
-        /// <summary>The caller's mount gets a delegation for a new file.</summary>
+        /// <summary>Whether the caller's mount gets a delegation for a new file.</summary>
         internal bool Delegates { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
@@ -75,7 +75,7 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.TouchFile(directory, this, facts);
     }
 
-    /// <summary>Says that a filesystem has a file or does not: no byte is moved. Root only.</summary>
+    /// <summary>Registers or unregisters a location of a file without moving data. Root only.</summary>
     public sealed record TagPlace(DirectoryId Directory, Call Call, string Name, FsId Fs, PlaceTag Tag) : IFileCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
@@ -83,8 +83,8 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.TagPlace(directory, this, facts);
     }
 
-    /// <summary>Gives a file another layout; no byte is moved: `file adjustreplica` makes it true. Root only.</summary>
-    /// <param name="File">The file whose layout was looked at.</param>
+    /// <summary>Changes a file's layout without moving data; <c>file adjustreplica</c> does that. Root only.</summary>
+    /// <param name="File">The id of the file that the caller looked up.</param>
     public sealed record SetLayout(DirectoryId Directory, Call Call, string Name, FileId File, LayoutId Layout)
         : INamedCommand
     {
@@ -95,16 +95,16 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// A file is being read: its time of access is written down if it is old by now. Not answered, may be lost, and
-    /// says nothing about a file that has another name by then.
+    /// Reports a read, so that a stale access time is updated. The message has no reply, may be lost, and is ignored if
+    /// the file was renamed.
     /// </summary>
-    /// <param name="Resolution">An older time is that old at least.</param>
+    /// <param name="Resolution">The min age at which the access time is updated.</param>
     public sealed record NoteAccess(DirectoryId Directory, OpId Op, string Name, FileId File, TimeSpan Resolution)
         : IForDirectory;
 
-    // replies
+    // Replies.
 
-    /// <summary>The name is a symbolic link: nothing happened, look where it points.</summary>
+    /// <summary>Indicates that the name is a link. Nothing changed, and the sender must follow the link.</summary>
     public sealed record LinkMet(DirectoryId Directory, OpId Op, string Target) : IReply
     {
         internal bool IsHard { get; init; }
@@ -113,9 +113,9 @@ public static partial class DirectoryProtocol
             new(c.Directory, c.Call.Op, link.Link) { IsHard = link.IsHardLink };
     }
 
-    // events
+    // Events.
 
-    /// <summary>A symbolic link or an empty file, in place of what had the name.</summary>
+    /// <summary>Records that a file record, such as a link or an empty file, was stored under a name.</summary>
     public sealed record FileMade(Stamp Stamp, string Name, FileRecord File) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithFile(Name, File).ModifiedAt(Stamp.At);
@@ -137,7 +137,7 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
-    /// <summary>What a replica's bytes are counts from now on.</summary>
+    /// <summary>Records that a file's size and checksum were set to those of a replica.</summary>
     public sealed record ContentCorrected(Stamp Stamp, string Name, FileId File, ulong Size, Checksum Checksum)
         : IRepeatableEvent
     {
@@ -161,7 +161,7 @@ public static partial class DirectoryProtocol
     }
 }
 
-/// <summary>The bytes of the records above.</summary>
+/// <summary>Serializes the messages and events for links, empty files, access times and layouts.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryWire
 {

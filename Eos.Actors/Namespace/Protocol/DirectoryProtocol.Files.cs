@@ -5,21 +5,21 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-// Uploading, removing and renaming files, and their replicas.
+// Messages for uploading, removing and renaming files, and for changing their replicas.
 public static partial class DirectoryProtocol
 {
-    // commands
+    // Commands.
 
     /// <summary>
-    /// Opens a file for writing. Answered <see cref="FileOpened"/>. The latest open of a name is the current one.
+    /// Opens a file for writing, superseding earlier opens of the name. The reply is <see cref="FileOpened"/>.
     /// </summary>
     public sealed record OpenFile(DirectoryId Directory, Call Call, string Name, bool Overwrite, OpenPlan Plan)
         : IFileCommand
     {
-        /// <summary>Its commit is about to follow, and is stored together with it.</summary>
+        /// <summary>Whether the commit will follow shortly, so that the open can be stored together with it.</summary>
         internal bool IsSmall { get; init; }
 
-        /// <summary>A hard link has led here: ENOENT if its file has gone elsewhere.</summary>
+        /// <summary>Whether a missing file is ENOENT. Set if a hard link was followed, as its file may move.</summary>
         internal bool MustExist { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
@@ -27,39 +27,34 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.OpenFile(directory, this, facts);
     }
 
-    /// <summary>
-    /// What the gateway has prepared for a new file: its number, where its bytes go and how they are checked.
-    /// </summary>
-    /// <param name="Size">What the client promised, if it did.</param>
+    /// <summary>The gateway's plan for an upload: the file id, layout and locations.</summary>
+    /// <param name="Size">The size that the client announced, if any.</param>
     public sealed record OpenPlan(FileId File, LayoutId Layout, ImmutableArray<FsId> Locations, ulong? Size)
     {
-        /// <summary>What is replaced becomes a version; null: it is removed.</summary>
+        /// <summary>How the replaced file is kept as a version, or null if it is deleted.</summary>
         public VersionPlan? Versions { get; init; }
 
-        /// <summary>Bytes that quota left for the file when it was opened; null: any number.</summary>
+        /// <summary>The quota left for the file when it was opened, in bytes, or null if unlimited.</summary>
         public ulong? Limit { get; init; }
 
-        /// <summary>Bytes that are accounted for until it is known how many come.</summary>
+        /// <summary>The quota reserved until the actual size is known, in bytes.</summary>
         public ulong Booking { get; init; }
 
-        /// <summary>The file that must have the name, at open and commit, else ESTALE; null: any, or none.</summary>
+        /// <summary>The file that must have the name at open and commit (else ESTALE), or null for no check.</summary>
         public FileId? Replaces { get; init; }
 
-        /// <summary>
-        /// The open whose bytes are changed in place: the file stays the same; null: a new one is stored.
-        /// </summary>
+        /// <summary>The open whose data is updated in place, or null if a new file is stored.</summary>
         public OpenId? Updates { get; init; }
 
         /// <summary>
-        /// The bytes are those that this open wrote, in another layout, and the file stays what it is; null: they are a
-        /// client's.
+        /// The open whose data is copied into another layout of the same file, or null for a client's upload.
         /// </summary>
         public OpenId? Converts { get; init; }
 
-        /// <summary>Permission bits of a new file; null: the default ones.</summary>
+        /// <summary>The permission bits of a new file, or null for the default.</summary>
         internal uint? Mode { get; init; }
 
-        /// <summary>The caller has the file open already: his rights were judged then.</summary>
+        /// <summary>Whether the caller already has the file open, so that permissions were checked earlier.</summary>
         internal bool IsHeldOpen { get; init; }
 
         /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.Continues"/>
@@ -74,34 +69,32 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="OpenHandle.Unwritten"/>
         internal string Unwritten { get; init; } = "";
 
-        /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>; null: it is a plain file.</summary>
+        /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>. Null for a plain file.</summary>
         internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 
-        /// <summary>Null: the file does not lie in a versioned bucket.</summary>
+        /// <summary>The bucket's rules, or null if the file is not in a versioned bucket.</summary>
         internal BucketRules? Bucket { get; init; }
 
-        /// <summary>
-        /// Of an update: the staged copy that keeps the S3 version which it changes. Null: there is none.
-        /// </summary>
+        /// <summary>The staged copy that preserves the S3 version which an update changes, or null.</summary>
         internal FileId? Preserves { get; init; }
 
-        /// <summary>The attributes for the content type and encoding of an HTTP upload; null: it has none.</summary>
+        /// <summary>The attributes for the content type and encoding of an HTTP upload, or null.</summary>
         internal ImmutableSortedDictionary<string, string>? Headers { get; init; }
 
         /// <inheritdoc cref="OpenHandle.Settings"/>
         internal FileSettings? Settings { get; init; }
 
-        /// <summary>Of an erasure-coded file: the places that have not got their stripes.</summary>
+        /// <summary>Returns the locations of an erasure-coded file that did not store their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];
 
-        /// <summary>The places that have not got the bytes.</summary>
+        /// <summary>Returns the planned locations that did not store the data.</summary>
         internal ImmutableArray<FsId> LeftBehind(ImmutableArray<FsId> stored) => [.. Locations.Except(stored)];
     }
 
     /// <summary>
-    /// The transfer of an open still runs: the open does not expire. Answered <see cref="Done"/>; EPERM: the caller
-    /// may commit no more.
+    /// Extends an open whose transfer is still running. The reply is <see cref="Done"/>, or EPERM if the caller may no
+    /// longer commit.
     /// </summary>
     internal sealed record RenewOpen(DirectoryId Directory, Call Call, OpenId Open) : ICommand
     {
@@ -115,20 +108,20 @@ public static partial class DirectoryProtocol
 
     public sealed record RemoveFile(DirectoryId Directory, Call Call, string Name) : IFileCommand
     {
-        /// <summary>ENOTEMPTY if the file has versions.</summary>
+        /// <summary>Whether to fail with ENOTEMPTY if the file has versions.</summary>
         public bool IsAlone { get; init; }
 
-        /// <summary>The file that must have the name, unless it is a link, else ESTALE; null: any.</summary>
+        /// <summary>The file that must have the name (else ESTALE, except for links), or null for any.</summary>
         public FileId? Only { get; init; }
 
-        /// <summary>EBUSY if the file is being written, or has other bytes than this open's; null: any.</summary>
+        /// <summary>If set, fails with EBUSY if the file is being written or its data is not this open's.</summary>
         internal OpenId? Unwritten { get; init; }
 
-        /// <summary>A sudoer wants no workflows, so a copy on tape stays there.</summary>
+        /// <summary>Whether a sudoer has disabled workflows, so that a copy on tape is kept.</summary>
         internal bool SkipsWorkflows { get; init; }
 
         /// <summary>
-        /// It is an editor's backup, and becomes a version of its <see cref="FormerName"/>. Null: it goes.
+        /// If set, the file is an editor's backup and becomes a version of its <see cref="FormerName"/>.
         /// </summary>
         internal VersionPlan? AsVersion { get; init; }
 
@@ -138,17 +131,18 @@ public static partial class DirectoryProtocol
             EntryRules.RemoveFile(directory, this, facts);
     }
 
-    /// <summary>Gives up one place of a file; its bytes there go. Root only; EBUSY for the last place.</summary>
+    /// <summary>Removes a location of a file and deletes its data. Root only; EBUSY for the last location.</summary>
     public sealed record DropReplica(DirectoryId Directory, Call Call, string Name, FsId Fs) : IFileCommand
     {
-        /// <summary>EAGAIN if the file has other bytes now, or has lost one of these.</summary>
+        /// <summary>If set, the drop fails with EAGAIN if the file has changed or lost one of these replicas.</summary>
         internal VerifiedReplicas? Keeping { get; init; }
 
         /// <inheritdoc cref="FstProtocol.AttachReplica.Condition"/>
         internal PlaceCondition? Condition { get; init; }
 
         /// <summary>
-        /// The filesystem has bytes of the file, and is no place of it. EAGAIN if it is, or may become one.
+        /// Whether the replica is unregistered. Fails with EAGAIN if its filesystem is, or may become, a location of
+        /// the file.
         /// </summary>
         internal bool IsUnregistered { get; init; }
 
@@ -158,15 +152,15 @@ public static partial class DirectoryProtocol
             ReplicaRules.DropReplica(directory, this, facts);
     }
 
-    /// <summary>The filesystems that have read one version of a file whole, and found it right.</summary>
+    /// <summary>The filesystems that have read one generation of a file in full and found it intact.</summary>
     internal sealed record VerifiedReplicas(FileId File, OpenId Open, uint Generation, ImmutableArray<FsId> Good);
 
     /// <summary>
-    /// Gives an entry another name here. <paramref name="Overwrite"/>: a file of the new name is replaced.
+    /// Renames an entry within the directory. If <c>Overwrite</c> is set, it replaces an existing file.
     /// </summary>
     public sealed record Rename(DirectoryId Directory, Call Call, string From, string To, bool Overwrite) : ICommand
     {
-        /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
+        /// <summary>Where the replaced file goes, or null if it is deleted.</summary>
         public Displacement? Displaces { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
@@ -177,7 +171,7 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.Rename(directory, this, facts);
     }
 
-    // replies
+    // Replies.
 
     public sealed record FileOpened(DirectoryId Directory, OpId Op, OpenRecord Open) : IRememberedReply
     {
@@ -185,13 +179,13 @@ public static partial class DirectoryProtocol
         internal string Receipt { get; init; } = "";
     }
 
-    // events
+    // Events.
 
     public sealed record OpenStored(Stamp Stamp, OpenRecord Open) : IEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithOpen(Open);
 
-        /// <summary>The entry is the same until the commit, which is likely to come next.</summary>
+        /// <summary>Names the entry although it is unchanged, because its commit is likely to come next.</summary>
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Open.Name);
 
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => new FileOpened(directory, Stamp.Op, Open);
@@ -219,10 +213,10 @@ public static partial class DirectoryProtocol
         Instant Modified
     ) : IRepeatableEvent
     {
-        /// <summary>Where the file goes that is replaced; null: it is removed.</summary>
+        /// <summary>The handover of the replaced file, or null if it is deleted.</summary>
         public Handover? Leaves { get; init; }
 
-        /// <summary>Of an update: its client has this open now.</summary>
+        /// <summary>The follow-up open that the client holds after an update, if any.</summary>
         public OpenRecord? Next { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithCommit(this);
@@ -231,13 +225,13 @@ public static partial class DirectoryProtocol
         {
             if (!before.Opens.TryGetValue(Open, out var open))
                 return Touched.Nothing;
-            // the file itself may have bytes at places that it has no more
+            // The file itself may have data to delete at locations that it no longer uses.
             var leaves = open.Plan.Converts is not null || !open.Plan.LeftBehind(Locations).IsEmpty;
             return Touched.Entry(open.Name, Leaves) with { Detached = leaves ? [open.File] : [] };
         }
     }
 
-    /// <summary>Opens ended without a file: abandoned by the server or out of time.</summary>
+    /// <summary>Records that opens expired or were abandoned by their data server.</summary>
     public sealed record OpensEnded(Stamp Stamp, ImmutableArray<OpenId> Opens) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithOpensEnded(this);
@@ -247,7 +241,7 @@ public static partial class DirectoryProtocol
 
     public sealed record FileRemoved(Stamp Stamp, string Name) : IDoneEvent
     {
-        /// <summary>Where the file goes; null: nowhere.</summary>
+        /// <summary>The handover of the removed file, or null if it is deleted.</summary>
         public Handover? Leaves { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -258,7 +252,7 @@ public static partial class DirectoryProtocol
 
     public sealed record EntryRenamed(Stamp Stamp, string From, string To) : IDoneEvent
     {
-        /// <summary>Where the file goes that is replaced; null: it is removed.</summary>
+        /// <summary>The handover of the replaced file, or null if it is deleted.</summary>
         public Handover? Leaves { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithRenamed(this).ModifiedAt(Stamp.At);
@@ -270,9 +264,7 @@ public static partial class DirectoryProtocol
         }
     }
 
-    /// <summary>
-    /// A filesystem has a replica of the file from now on, and another one, if one is named, has it no more.
-    /// </summary>
+    /// <summary>Records that a file gained a location, optionally in place of another one.</summary>
     public sealed record ReplicaAttached(Stamp Stamp, string Name, FileId File, FsId Fs, FsId? Replaced)
         : IRepeatableEvent
     {
@@ -282,7 +274,6 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
-    /// <summary>A filesystem has no replica of the file any more.</summary>
     public sealed record ReplicaDetached(Stamp Stamp, string Name, FileId File, FsId Fs) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -291,7 +282,7 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
-    /// <summary>The filesystem has deleted the bytes.</summary>
+    /// <summary>Records that replica deletions on a filesystem are no longer pending.</summary>
     public sealed record ReplicasForgotten(Stamp Stamp, FsId Fs, ImmutableArray<FileId> Files) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithDeletionsForgotten(Fs, Files);
@@ -299,10 +290,10 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => new() { Detached = [.. Files.Distinct()] };
     }
 
-    // values that events and replies share
+    // Values shared by events and replies.
 
-    /// <summary>A granted intention to write: what becomes the file's record at commit.</summary>
-    /// <param name="Fresh">True: the name must not be taken by another file at commit.</param>
+    /// <summary>A grant to write a file, with the values that become its record at commit.</summary>
+    /// <param name="Fresh">Whether the name must still be free at commit.</param>
     public sealed record OpenRecord(
         OpenId Id,
         string Name,
@@ -314,7 +305,7 @@ public static partial class DirectoryProtocol
         Instant Expires
     )
     {
-        /// <summary>Its data server has stopped renewing it, so it reserves no quota.</summary>
+        /// <summary>Whether the data server has stopped renewing the open, which then reserves no quota.</summary>
         internal bool IsIdle { get; init; }
     }
 }

@@ -6,13 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-// Rows of the index that a directory has left behind: they name replicas of files that it does not have.
+// Ghosts are stale index rows that list replicas of files which the directory does not have.
 public static partial class DirectoryProtocol
 {
-    // commands
+    // Commands.
 
     /// <summary>
-    /// Takes away the directory's rows for these files on the filesystem, but for those that it has there. Root only.
+    /// Removes the index rows of these files on a filesystem, unless the replicas are still registered. Root only.
     /// </summary>
     public sealed record DropGhosts(DirectoryId Directory, Call Call, FsId Fs, ImmutableArray<FileId> Files)
         : IWholeCommand
@@ -21,9 +21,9 @@ public static partial class DirectoryProtocol
             GhostRules.DropGhosts(directory, this, facts);
     }
 
-    // events
+    // Events.
 
-    /// <summary>Changes nothing but the index.</summary>
+    /// <summary>Records the removal of ghost rows. Only the index changes.</summary>
     public sealed record GhostsDropped(Stamp Stamp, FsId Fs, ImmutableArray<FileId> Files) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory;
@@ -32,7 +32,7 @@ public static partial class DirectoryProtocol
     }
 }
 
-/// <summary>The bytes of <see cref="DropGhosts"/>.</summary>
+/// <summary>Serializes <see cref="DropGhosts"/> and its event.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GhostWire
 {

@@ -5,24 +5,26 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <remarks>
-/// A file that is replaced or removed may live on in another directory: as a version, or in the recycle bin. It leaves
-/// with the very event that replaces or removes it, into the directory's outbox, and waits there until the other
-/// directory has stored it (<see cref="Adopt"/>). Until then the order is repeated and whoever asked waits. So a file
-/// is always in exactly one place, and nobody is told that it moved before it can be seen there.
+/// A replaced or removed file may move to another directory, as a version or into the recycle bin. The event that
+/// replaces or removes the file also puts it into the outbox, where it stays until the target has stored it
+/// (<see cref="Adopt"/>). Until then the request is retried and the caller waits. A file is therefore always in exactly
+/// one place, and is visible in the target before the caller gets a reply.
 /// </remarks>
 public static partial class DirectoryProtocol
 {
-    // commands
+    // Commands.
 
     /// <summary>
-    /// Takes over a file of another directory. Never refused for its name: one that is taken gets the
-    /// file's number behind it. The operation is that of the other directory's outbox, so a repetition finds the first.
+    /// Takes over a file from another directory. If the name is taken, the file id is appended. The operation id comes
+    /// from the source's outbox, so retries are deduplicated.
     /// </summary>
-    /// <param name="Keep">Of the versions here so many stay, and what <see cref="VersionRules"/> adds;
-    ///     <see cref="VersionRules.All"/>: this is not about versions.</param>
+    /// <param name="Keep">
+    /// The number of versions to keep, plus those that <see cref="VersionRules"/> retains by age, or
+    /// <see cref="VersionRules.All"/> to purge nothing.
+    /// </param>
     public sealed record Adopt(DirectoryId Directory, Call Call, string Name, FileRecord File, int Keep) : INamedCommand
     {
-        /// <summary>A file of that name becomes a version.</summary>
+        /// <summary>If set, an existing file with the same name becomes a version.</summary>
         public VersionPlan? Versions { get; init; }
 
         /// <inheritdoc cref="Handover.Unlinked" />
@@ -37,11 +39,10 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// A file goes to another directory that can't refuse it, if the caller may remove it here. EAGAIN: the name is
-    /// another file's by now.
+    /// Moves a file to a directory that cannot reject it, if the caller may remove the file. Fails with EAGAIN if
+    /// another file has the name now.
     /// </summary>
-    /// <param name="Changes">What else becomes of its attributes; those of <see cref="RecycleNames"/> that it has
-    ///     go.</param>
+    /// <param name="Changes">The attributes to set. Existing <see cref="RecycleNames"/> attributes are removed.</param>
     public sealed record HandOverFile(
         DirectoryId Directory,
         Call Call,
@@ -60,10 +61,8 @@ public static partial class DirectoryProtocol
             HandoverRules.HandOverFile(directory, this, facts);
     }
 
-    /// <summary>
-    /// Puts a lock of the caller's program on a file, or takes it away. EBUSY: somebody else's lock is on it.
-    /// </summary>
-    /// <param name="Audience">Null: takes it away.</param>
+    /// <summary>Sets or removes an application lock on a file. Fails with EBUSY if another holds one.</summary>
+    /// <param name="Audience">Who may use the locked file, or null to remove the lock.</param>
     public sealed record LockFile(
         DirectoryId Directory,
         Call Call,
@@ -77,13 +76,13 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => LockRules.LockFile(directory, this, facts);
     }
 
-    // events
+    // Events.
 
-    /// <param name="Dropped">Versions that are removed, because newer ones have come.</param>
+    /// <param name="Dropped">The old versions that are purged to make way for the new one.</param>
     public sealed record FileAdopted(Stamp Stamp, string Name, FileRecord File, ImmutableArray<string> Dropped)
         : IDoneEvent
     {
-        /// <summary>Where the file goes that had the name; null: there was none.</summary>
+        /// <summary>The handover of the file that had the name, or null if there was none.</summary>
         public Handover? Leaves { get; init; }
 
         /// <inheritdoc cref="Handover.Unlinked" />
@@ -98,9 +97,7 @@ public static partial class DirectoryProtocol
         }
     }
 
-    /// <summary>
-    /// A file has arrived where it went; or that directory is gone, and what it would have had with it.
-    /// </summary>
+    /// <summary>Records that a handover has arrived, or that its file is lost with the removed target.</summary>
     public sealed record HandoverEnded(Stamp Stamp, ulong Number, bool Lost) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithHandoverEnded(this);
@@ -111,7 +108,7 @@ public static partial class DirectoryProtocol
                 : Touched.Nothing;
     }
 
-    /// <param name="Lock">The text of the lock; empty: it is taken away.</param>
+    /// <param name="Lock">The lock's attribute value, or empty if the lock was removed.</param>
     public sealed record FileLocked(Stamp Stamp, string Name, string Lock) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLock(this);
@@ -119,20 +116,18 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
-    // signals: never leave the process
+    // Local signals, which never leave the process.
 
-    /// <summary>Time passes: what has not arrived is sent again.</summary>
+    /// <summary>A timer message that resends the pending handovers.</summary>
     public sealed record RepeatHandovers;
 
-    // values
+    // Values.
 
-    /// <summary>
-    /// A file on its way to another directory, a removed hard link on its way to its file, or a tape notice.
-    /// </summary>
-    /// <param name="Number">In the order of this directory's outbox, never used again.</param>
-    /// <param name="Op">The operation that let it go.</param>
-    /// <param name="Name">What it is called there.</param>
-    /// <param name="Begins">With what the other directory begins, if it is made for this file.</param>
+    /// <summary>An outbox item: a file for another directory, a hard link removal notice, or a tape notice.</summary>
+    /// <param name="Number">The sequence number in this directory's outbox, which is never reused.</param>
+    /// <param name="Op">The operation that started the handover.</param>
+    /// <param name="Name">The file's name in the target directory.</param>
+    /// <param name="Begins">The seed of the target directory, if it is created for this file.</param>
     public sealed record Handover(
         ulong Number,
         OpId Op,
@@ -143,38 +138,39 @@ public static partial class DirectoryProtocol
         DirectoryRecord? Begins
     )
     {
-        /// <summary>Filesystems that have yet to delete a replica of it, and take no new one until then.</summary>
+        /// <summary>The filesystems that must delete an old replica of the file before accepting a new one.</summary>
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
-        /// <summary>The file that has taken its place; 0: none.</summary>
+        /// <summary>The file that replaced this one, or 0 if none did.</summary>
         public FileId Successor { get; init; }
 
-        /// <summary>A file that has the name there becomes a version.</summary>
+        /// <summary>If set, an existing file with the same name in the target becomes a version.</summary>
         public VersionPlan? Versions { get; init; }
     }
 
-    /// <summary>Where a file goes, and as what.</summary>
-    /// <param name="Versions">A file that has the name there becomes a version; null: the one that comes gets
-    ///     another name.</param>
+    /// <summary>The target directory and name of a handover.</summary>
+    /// <param name="Versions">
+    /// If set, an existing file with the name becomes a version. Otherwise the incoming file gets another name.
+    /// </param>
     public sealed record Destination(DirectoryId Directory, string Name, VersionPlan? Versions);
 
-    /// <summary>What becomes of a file that a renaming replaces. A link is never a version.</summary>
-    /// <param name="Versions">It becomes a version.</param>
-    /// <param name="Bin">It goes to the recycle bin, if it does not become a version.</param>
+    /// <summary>Specifies what happens to a file that a rename replaces. A link never becomes a version.</summary>
+    /// <param name="Versions">If set, the file becomes a version.</param>
+    /// <param name="Bin">If set, the file goes to the recycle bin, unless it becomes a version.</param>
     public sealed record Displacement(VersionPlan? Versions, BinPlan? Bin)
     {
         /// <inheritdoc cref="OpenPlan.Bucket"/>
         internal BucketRules? Bucket { get; init; }
     }
 
-    /// <summary>How a file goes to the recycle bin.</summary>
-    /// <param name="File">The file that was looked at; EAGAIN if it is another one by now.</param>
-    /// <param name="To">Where it goes; null: there was no file.</param>
-    /// <param name="Changes">What else becomes of its attributes.</param>
+    /// <summary>Specifies how a file is moved to the recycle bin.</summary>
+    /// <param name="File">The file that was looked up. EAGAIN if another file has the name now.</param>
+    /// <param name="To">The destination, or null if there was no file.</param>
+    /// <param name="Changes">The attributes to set on the file.</param>
     public sealed record BinPlan(FileId File, Destination? To, ImmutableSortedDictionary<string, string> Changes);
 
-    /// <summary>Where an upload's commit puts what it replaces.</summary>
-    /// <param name="Directory">The number of the version directory, if the file has none yet.</param>
-    /// <param name="Keep">So many versions stay.</param>
+    /// <summary>Specifies how a replaced file is kept as a version.</summary>
+    /// <param name="Directory">The id for the version directory, if the file has none yet.</param>
+    /// <param name="Keep">The number of versions to keep.</param>
     public sealed record VersionPlan(DirectoryId Directory, int Keep);
 }

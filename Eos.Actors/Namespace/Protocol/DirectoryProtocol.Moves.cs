@@ -2,20 +2,18 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-// Renaming from one directory into another: one operation id, and three steps. PrepareMove to the target: the name is
-// held, nobody sees it. CommitMove to the source: the moment it happens, or MoveRefused, for ever. FinishMove to the
-// target: the entry is there, or the name is free again; then the source forgets (SettleMove). The source repeats
-// FinishMove until then, and a target whose name is held for long asks it (AskMove): so it ends, whoever began it. A
-// sub-directory is moved by the mover only, which settles by itself.
+// A rename between directories takes three steps with one operation id. PrepareMove reserves the name in the target,
+// invisibly. CommitMove in the source is the commit point, or fails for good with MoveRefused. FinishMove stores the
+// entry in the target or releases the name, and SettleMove then clears the source. The source resends FinishMove until
+// then, and a target with an old reservation sends AskMove, so a move ends even if its initiator fails. Only the mover
+// moves sub-directories, and it settles those moves itself.
 public static partial class DirectoryProtocol
 {
-    /// <summary>
-    /// A step of a renaming. Answered by what became of the renaming, not by what is remembered of the operation.
-    /// </summary>
+    /// <summary>A step of a rename. The reply comes from the rename's outcome, not the reply cache.</summary>
     public interface IMove : IWholeCommand;
 
-    /// <summary>Holds a name for an entry of another directory. Answered <see cref="Done"/>.</summary>
-    /// <param name="Overwrite">A file of that name is replaced, else EEXIST.</param>
+    /// <summary>Reserves a name for an entry from another directory. The reply is <see cref="Done"/>.</summary>
+    /// <param name="Overwrite">Whether to replace an existing file instead of failing with EEXIST.</param>
     public sealed record PrepareMove(
         DirectoryId Directory,
         Call Call,
@@ -25,18 +23,18 @@ public static partial class DirectoryProtocol
         bool Overwrite
     ) : IMove
     {
-        /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
+        /// <summary>Where the replaced file goes, or null if it is deleted.</summary>
         public Displacement? Displaces { get; init; }
 
         /// <summary>
-        /// For a new hard link. A repetition may find its file in another source, which does not know the first try:
-        /// so it is refused with ESTALE once that has ended.
+        /// Whether the name is for a new hard link. A retry fails with ESTALE once the first attempt has ended, because
+        /// it might reach another source that has no record of that attempt.
         /// </summary>
         internal bool IsLink { get; init; }
 
         /// <summary>
-        /// The entry that has the name leaves at once, and comes back if the move is aborted. It is answered
-        /// <see cref="MoveCommitted"/> with that entry. Null: it is no exchange.
+        /// The other entry of an exchange, or null. That entry leaves at once, is returned in
+        /// <see cref="MoveCommitted"/>, and is restored if the move is aborted.
         /// </summary>
         internal Counterpart? Exchanges { get; init; }
 
@@ -45,10 +43,10 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// Takes an entry away for another directory. Answered <see cref="MoveCommitted"/>, <see cref="MoveRefused"/>, or
-    /// <see cref="Done"/> when all is over.
+    /// Removes an entry that moves to another directory. The reply is <see cref="MoveCommitted"/>,
+    /// <see cref="MoveRefused"/>, or <see cref="Done"/> if the move is already settled.
     /// </summary>
-    /// <param name="Child">The sub-directory that is meant; 0: a file.</param>
+    /// <param name="Child">The expected sub-directory, or 0 for a file.</param>
     public sealed record CommitMove(
         DirectoryId Directory,
         Call Call,
@@ -58,7 +56,7 @@ public static partial class DirectoryProtocol
         DirectoryId Child
     ) : IMove
     {
-        /// <summary>In an exchange, the entry that takes the name.</summary>
+        /// <summary>The entry that takes over the name in an exchange.</summary>
         internal DirectoryEntry? Incoming { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
@@ -66,8 +64,8 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.CommitMove(directory, this, facts);
     }
 
-    /// <summary>Says how a renaming was decided.</summary>
-    /// <param name="Entry">What comes; null: nothing, the name is free.</param>
+    /// <summary>Delivers the outcome of a rename to the target directory.</summary>
+    /// <param name="Entry">The incoming entry, or null to release the name.</param>
     public sealed record FinishMove(
         DirectoryId Directory,
         Call Call,
@@ -79,14 +77,14 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.FinishMove(directory, this, facts);
     }
 
-    /// <summary>The target knows: the source may forget. <see cref="Call.Op"/> is that of the renaming.</summary>
+    /// <summary>Lets the source discard a rename's outcome. <see cref="Call.Op"/> is the id of the rename.</summary>
     public sealed record SettleMove(DirectoryId Directory, Call Call) : IMove
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.SettleMove(directory, this, facts);
     }
 
     /// <summary>
-    /// A target asks how a renaming was decided. One that the source has not seen never happens. Answered
+    /// Asks the source for a rename's outcome, which aborts the rename if the source has not seen it. The reply is
     /// <see cref="MoveDecided"/>.
     /// </summary>
     public sealed record AskMove(DirectoryId Directory, Call Call, string Name) : IMove
@@ -94,19 +92,19 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.AskMove(directory, this, facts);
     }
 
-    /// <summary>Tells a directory who is above it from now on.</summary>
-    /// <param name="Number">Of the mover's work: an older command that comes late changes nothing.</param>
+    /// <summary>Sets the parent of a moved directory.</summary>
+    /// <param name="Number">The mover's sequence number, so that a delayed older command is ignored.</param>
     public sealed record SetParent(DirectoryId Directory, Call Call, DirectoryId Parent, ulong Number) : IMove
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.SetParent(directory, this, facts);
     }
 
-    // replies
+    // Replies.
 
-    /// <summary>It has happened: tell the target.</summary>
+    /// <summary>Indicates that the rename is committed, and that the target must be notified.</summary>
     public sealed record MoveCommitted(DirectoryId Directory, OpId Op, DirectoryEntry Entry) : IReply;
 
-    /// <summary>It will never happen.</summary>
+    /// <summary>Indicates that the rename is permanently aborted.</summary>
     public sealed record MoveRefused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IRememberedReply
     {
         internal ErrorReason Reason { get; init; }
@@ -114,11 +112,11 @@ public static partial class DirectoryProtocol
         internal Refusal Refusal => new(Why, Text) { Reason = Reason };
     }
 
-    /// <param name="Name">The one that the target holds.</param>
-    /// <param name="Entry">What comes; null: nothing.</param>
+    /// <param name="Name">The name that the target has reserved.</param>
+    /// <param name="Entry">The incoming entry, or null if the rename was aborted.</param>
     public sealed record MoveDecided(DirectoryId Directory, OpId Op, string Name, DirectoryEntry? Entry) : IReply;
 
-    // events; the operation of each is that of the renaming
+    // Events. Each carries the operation id of its rename.
 
     public sealed record MovePrepared(Stamp Stamp, string Name, DirectoryId Source) : IDoneEvent
     {
@@ -148,7 +146,7 @@ public static partial class DirectoryProtocol
 
     public sealed record MoveFinished(Stamp Stamp, string Name, DirectoryEntry Entry) : IRepeatableEvent
     {
-        /// <summary>Where the file goes that is replaced; null: it is removed.</summary>
+        /// <summary>The handover of the replaced file, or null if it is deleted.</summary>
         public Handover? Leaves { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -183,23 +181,23 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    // values
+    // Values.
 
-    /// <summary>The entry of the target that goes the other way in an exchange.</summary>
-    /// <param name="Child">The sub-directory that is meant; 0: a file.</param>
-    /// <param name="NewName">Its name in the source.</param>
+    /// <summary>The entry that moves from the target to the source in an exchange.</summary>
+    /// <param name="Child">The expected sub-directory, or 0 for a file.</param>
+    /// <param name="NewName">The entry's new name in the source directory.</param>
     internal sealed record Counterpart(DirectoryId Child, string NewName);
 
-    /// <summary>A name that is held for an entry of another directory.</summary>
+    /// <summary>A name that is reserved for an entry from another directory.</summary>
     public sealed record PreparedMove(string Name, OpId Op, DirectoryId Source, Instant At)
     {
-        /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
+        /// <summary>Where the replaced file goes, or null if it is deleted.</summary>
         public Displacement? Displaces { get; init; }
     }
 
-    /// <summary>How a renaming was decided here, until its target knows.</summary>
-    /// <param name="Entry">What has left; null: nothing, it was refused.</param>
-    /// <param name="HasRows">The rows of the indexes that lead to the target are this directory's.</param>
+    /// <summary>The outcome of a rename, which the source keeps until the target has it.</summary>
+    /// <param name="Entry">The entry that was moved out, or null if the rename was rejected.</param>
+    /// <param name="HasRows">Whether this directory owns the index rows that point to the target.</param>
     public sealed record MoveOutcome(
         OpId Op,
         DirectoryEntry? Entry,

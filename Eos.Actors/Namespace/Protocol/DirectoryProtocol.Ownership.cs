@@ -8,18 +8,18 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-// Mode, owner, rules and attributes, of the directory itself (name empty) and of its files.
+// Messages that change the mode, owner, ACLs and attributes of a file, or of the directory if the name is empty.
 public static partial class DirectoryProtocol
 {
-    /// <summary>About a file of the directory, or about the directory itself (name empty).</summary>
+    /// <summary>A command that applies to a file, or to the directory itself if the name is empty.</summary>
     public interface IOwnershipCommand : INamedCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
     }
 
     /// <summary>
-    /// Gives permission bits, masked by `sys.mask`; a directory inherits unless
-    /// <see cref="OwnershipRules.NoInheritance"/> is among them.
+    /// Sets the permission bits, masked by <c>sys.mask</c>. A directory passes on its attributes unless the mode
+    /// includes <see cref="OwnershipRules.NoInheritance"/>.
     /// </summary>
     public sealed record ChangeMode(DirectoryId Directory, Call Call, string Name, uint Mode) : IOwnershipCommand
     {
@@ -30,7 +30,7 @@ public static partial class DirectoryProtocol
             OwnershipRules.ChangeMode(directory, this, facts);
     }
 
-    /// <summary>Null: stays.</summary>
+    /// <summary>Changes an entry's owner. A null uid or gid is left unchanged.</summary>
     public sealed record ChangeOwner(DirectoryId Directory, Call Call, string Name, uint? Uid, uint? Gid)
         : IOwnershipCommand
     {
@@ -39,11 +39,10 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// Changes one rule of `sys.acl` or `user.acl`, of those that are there when it comes: edits at the same time lose
-    /// nothing.
+    /// Edits one rule of the current <c>sys.acl</c> or <c>user.acl</c>, so that concurrent edits are not lost.
     /// </summary>
-    /// <param name="Edit">As <see cref="Identity.AclEdit"/> reads it, with numeric ids.</param>
-    /// <param name="Position">Where the rule is to be, from 1; null: where it is, a new one at the end.</param>
+    /// <param name="Edit">The edit in the syntax of <see cref="Identity.AclEdit"/>, with numeric ids.</param>
+    /// <param name="Position">The rule's 1-based position, or null to keep it or append a new rule.</param>
     public sealed record EditAcl(
         DirectoryId Directory,
         Call Call,
@@ -53,7 +52,7 @@ public static partial class DirectoryProtocol
         uint? Position
     ) : IOwnershipCommand
     {
-        /// <summary>No list was named: where `user.acl` does not count, the owner's own one is meant.</summary>
+        /// <summary>Whether no ACL was named, so the owner's ACL is edited if <c>user.acl</c> is off.</summary>
         internal bool MayShare { get; init; }
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -61,8 +60,8 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Changes extended attributes.</summary>
-    /// <param name="Removed">Keys to take away, ENODATA if one is not there.</param>
-    /// <param name="OnlyNew">EEXIST if one of the keys is there.</param>
+    /// <param name="Removed">The keys to remove. A missing key fails with ENODATA.</param>
+    /// <param name="OnlyNew">Whether to fail with EEXIST if one of the keys exists.</param>
     public sealed record SetAttributes(
         DirectoryId Directory,
         Call Call,
@@ -77,8 +76,8 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// From a sub-directory: its owner or mode has changed. May be lost: then what the parent says of it is old until
-    /// the next change.
+    /// Notifies the parent that a sub-directory's owner or mode has changed. If the message is lost, the parent's copy
+    /// is stale until the next change.
     /// </summary>
     public sealed record ChildIs(DirectoryId Directory, Call Call, DirectoryId Child, Owner Owner, uint Mode)
         : IWholeCommand
@@ -88,12 +87,12 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// Nothing happened: the directory is linked to another one, whose attributes are to come with the caller (
-    /// <see cref="Caller.Links"/>).
+    /// Asks the sender to retry with the attributes of the linked directory in <see cref="Caller.Links"/>. Nothing was
+    /// changed.
     /// </summary>
     public sealed record LinkWanted(DirectoryId Directory, OpId Op, string Link) : IReply;
 
-    /// <param name="Name">Empty: of the directory itself, here and in the events below.</param>
+    /// <param name="Name">The file's name, or empty for the directory itself, as in the events below.</param>
     public sealed record ModeChanged(Stamp Stamp, string Name, uint Mode) : IDoneEvent
     {
         /// <inheritdoc cref="Api.SetIds"/>
@@ -133,8 +132,8 @@ public static partial class DirectoryProtocol
 }
 
 /// <summary>
-/// The bytes of the records above. Commands: 1 directory,
-/// 2 call, 3 name. Events: 1 stamp, 2 name.
+/// Serializes the ownership messages. The common fields are 1 directory, 2 call and 3 name for commands, and 1 stamp
+/// and 2 name for events.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipWire

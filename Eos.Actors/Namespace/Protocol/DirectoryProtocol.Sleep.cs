@@ -2,23 +2,22 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-// How a walk over many directories reads them without waking them.
+// Queries that let a tree walk read many directories without activating them.
 public static partial class DirectoryProtocol
 {
-    /// <summary>Can be answered from what is stored. An earlier version may wake the directory for it.</summary>
+    /// <summary>A query that can be answered from storage. Older versions may activate the directory.</summary>
     internal interface ISleepQuery : IQuery
     {
-        /// <summary>It goes to the <see cref="SleepReader"/>.</summary>
+        /// <summary>Whether the query is routed to the <see cref="SleepReader"/>.</summary>
         bool InSleep { get; }
 
-        /// <summary>The same question to the directory itself.</summary>
+        /// <summary>The equivalent query for the directory actor itself.</summary>
         IQuery Waking { get; }
     }
 
     /// <summary>
-    /// As <see cref="ReadPage"/>, but one that sleeps is read where it is stored and sleeps on. Answered
-    /// <see cref="Page"/>, <see cref="Unborn"/> or <see cref="Gone"/> by what is stored when it is read, which is all
-    /// that anybody was ever told.
+    /// Like <see cref="ReadPage"/>, but reads a passivated directory from storage without activating it. The reply is
+    /// <see cref="Page"/>, <see cref="Unborn"/> or <see cref="Gone"/>, and reflects every change acknowledged so far.
     /// </summary>
     public sealed record Peek(DirectoryId Directory, OpId Op, string After, uint Limit) : IQuery, ISleepQuery
     {

@@ -2,12 +2,12 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-// What a directory is told to keep nodes small.
+// Messages that limit the memory and storage that directories use.
 public static partial class DirectoryProtocol
 {
     /// <summary>
-    /// Store the whole state if there are events after the last one that was stored, so that older events can go.
-    /// Answered <see cref="Done"/> when the directory has begun with it.
+    /// Saves a snapshot if there are events since the last one, so that older events can be deleted. The reply is
+    /// <see cref="Done"/> once saving has started.
     /// </summary>
     public sealed record Condense(DirectoryId Directory, OpId Op) : IQuery
     {
@@ -16,6 +16,6 @@ public static partial class DirectoryProtocol
         IReply IQuery.Answer(DirectoryState directory) => new Done(Directory, Op);
     }
 
-    /// <summary>Go to sleep: whoever asks next wakes it. Never leaves the process, and is not answered.</summary>
+    /// <summary>Passivates the directory until its next request. A local message without a reply.</summary>
     public sealed record Sleep;
 }

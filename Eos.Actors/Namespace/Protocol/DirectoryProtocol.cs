@@ -26,7 +26,7 @@ public static partial class DirectoryProtocol
     /// </summary>
     public readonly record struct Call(OpId Op, ulong AnsweredBelow, Caller Caller);
 
-    // commands
+    // Commands.
 
     /// <summary>
     /// Represents a request to change a directory. <see cref="Call.Op"/> ensures that a retry gets the same reply as
@@ -38,33 +38,31 @@ public static partial class DirectoryProtocol
         Call Call { get; }
 
         /// <summary>
-        /// Names that the command is about. It waits while a renaming from another directory holds one of them.
+        /// Returns the names that the command affects. It waits while a pending move has reserved one of them.
         /// </summary>
         IEnumerable<string> NamesIn(DirectoryState directory);
 
-        /// <summary>What the command needs of the directory that this one is linked to.</summary>
+        /// <summary>Whether and why the command needs the attributes of a linked directory.</summary>
         LinkedAttributes LinkedAttributes { get; }
 
-        /// <summary>Judges the command, once all that it needs is there.</summary>
+        /// <summary>Decides on the command once all its prerequisites are available.</summary>
         Decision Decide(DirectoryState directory, Facts facts);
     }
 
-    /// <summary>
-    /// Whether a command is judged by the attributes of a linked directory. They come with the caller.
-    /// </summary>
+    /// <summary>Specifies whether a command needs a linked directory's attributes, sent with the caller.</summary>
     public enum LinkedAttributes
     {
-        /// <summary>They don't matter, or the sender has applied them.</summary>
+        /// <summary>The attributes are irrelevant, or the sender has already applied them.</summary>
         Unused = 0,
 
-        /// <summary>They say who may do it. Root does it without them.</summary>
+        /// <summary>The attributes are needed for the access check, which root skips.</summary>
         ForAccess = 1,
 
-        /// <summary>They also say how a new entry is made, so root needs them too.</summary>
+        /// <summary>The attributes also determine how a new entry is created, so root needs them too.</summary>
         ForNewEntries = 2,
     }
 
-    /// <summary>About one entry of the directory, or a name for one.</summary>
+    /// <summary>A command that applies to one name in the directory.</summary>
     public interface INamedCommand : ICommand
     {
         string Name { get; }
@@ -72,10 +70,10 @@ public static partial class DirectoryProtocol
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
     }
 
-    /// <summary>Makes, changes or takes away one file or link: a token for that file is enough.</summary>
+    /// <summary>A command that creates, changes or removes one file or link. A token for that file suffices.</summary>
     public interface IFileCommand : INamedCommand;
 
-    /// <summary>About the directory as a whole, or about entries by their numbers.</summary>
+    /// <summary>A command that applies to the whole directory, or to entries identified by id.</summary>
     public interface IWholeCommand : ICommand
     {
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [];
@@ -83,27 +81,27 @@ public static partial class DirectoryProtocol
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
     }
 
-    // queries
+    // Queries.
 
-    /// <summary>Asks to look: answered from what is stored when the answer leaves.</summary>
+    /// <summary>Represents a read-only request. The reply reflects only state that is already stored.</summary>
     public interface IQuery : IForDirectory
     {
         OpId Op { get; }
 
         /// <summary>
-        /// Names that the answer is about. The query waits while a renaming from another directory holds one of them.
+        /// Returns the names that the reply depends on. The query waits while a pending move has reserved one of them.
         /// </summary>
         IEnumerable<string> NamesIn(DirectoryState directory);
 
-        /// <summary>The answer of a directory that has begun.</summary>
+        /// <summary>Computes the reply from the state of an initialized directory.</summary>
         IReply Answer(DirectoryState directory);
     }
 
     /// <summary>
-    /// The directory's attributes, one of its entries, and what became of an earlier try. Answered <see cref="Found"/>.
+    /// Reads the directory's record, one entry and the outcome of an earlier attempt. The reply is <see cref="Found"/>.
     /// </summary>
-    /// <param name="Name">Empty: no entry is asked for.</param>
-    /// <param name="Earlier">An operation that may have been done here before.</param>
+    /// <param name="Name">The entry to look up, or empty for none.</param>
+    /// <param name="Earlier">An operation that may already have been applied to this directory.</param>
     public sealed record Lookup(DirectoryId Directory, OpId Op, string Name, OpId? Earlier) : IQuery, ISleepQuery
     {
         internal bool InSleep { get; init; }
@@ -112,17 +110,17 @@ public static partial class DirectoryProtocol
 
         IQuery ISleepQuery.Waking => this with { InSleep = false };
 
-        /// <summary>Says that open writers have uncommitted bytes of the file there; null: says nothing.</summary>
+        /// <summary>If set, reports a filesystem on which open writers have uncommitted data for the file.</summary>
         internal FsId? Writer { get; init; }
 
-        /// <summary>Whoever holds the name itself, and has come again, does not wait.</summary>
+        /// <summary>Returns no names for a retry of the move that reserved the name, so it does not wait.</summary>
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) =>
             directory.Prepared.TryGetValue(Name, out var held) && held.Op == Earlier ? [] : [Name];
 
         IReply IQuery.Answer(DirectoryState directory) => LookupRules.Find(directory, this);
     }
 
-    /// <summary>Entries after a name, at most a page. Answered <see cref="Page"/>.</summary>
+    /// <summary>Lists up to one page of entries after a name. The reply is <see cref="Page"/>.</summary>
     public sealed record ReadPage(DirectoryId Directory, OpId Op, string After, uint Limit) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => LookupRules.HeldNamesOnPage(directory, this);
@@ -130,7 +128,7 @@ public static partial class DirectoryProtocol
         IReply IQuery.Answer(DirectoryState directory) => LookupRules.ReadPage(directory, this);
     }
 
-    // replies
+    // Replies.
 
     /// <summary>Represents a directory's reply to a command or query.</summary>
     public interface IReply
@@ -140,18 +138,18 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>
-    /// An answer that is kept, and stored, for repetitions of the operation: <see cref="EntryShapes.Remembered"/>.
+    /// A reply that is stored for retries of its operation. See <see cref="EntryShapes.Remembered"/>.
     /// </summary>
     public interface IRememberedReply : IReply;
 
     /// <summary>Indicates that a command was applied, by this attempt or an earlier one.</summary>
     public sealed record Done(DirectoryId Directory, OpId Op) : IRememberedReply
     {
-        /// <summary>A hidden file whose names all lie elsewhere now; empty: none, or a repetition.</summary>
+        /// <summary>The hidden file whose links are now all elsewhere. Empty if none, and on a retry.</summary>
         internal string Stranded { get; init; } = "";
     }
 
-    /// <summary>The rules said no; nothing changed.</summary>
+    /// <summary>Indicates that the request was rejected and nothing was changed.</summary>
     public sealed record Refused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IReply
     {
         internal ErrorReason Reason { get; init; }
@@ -159,15 +157,16 @@ public static partial class DirectoryProtocol
         internal Refusal Refusal => new(Why, Text) { Reason = Reason };
     }
 
-    /// <summary>
-    /// Nobody can say whether it happened, or it can't be decided yet: repeat with the same operation id.
-    /// </summary>
+    /// <summary>Indicates an unknown or pending outcome. The sender retries with the same operation id.</summary>
     public sealed record Unknown(DirectoryId Directory, OpId Op) : IReply;
 
-    /// <summary>Never begun: send <see cref="Begin"/> with the seed from the parent's entry and repeat.</summary>
+    /// <summary>
+    /// Indicates an uninitialized directory. The sender sends <see cref="Begin"/> with the seed from the parent's entry
+    /// and retries.
+    /// </summary>
     public sealed record Unborn(DirectoryId Directory, OpId Op) : IReply;
 
-    /// <summary>Removed: whoever knew it by a name should look again.</summary>
+    /// <summary>Indicates that the directory was removed. The sender should resolve the path again.</summary>
     public sealed record Gone(DirectoryId Directory, OpId Op) : IReply;
 
     /// <summary>Carries the result of a name lookup, with the directory's own record and counts.</summary>
@@ -182,10 +181,10 @@ public static partial class DirectoryProtocol
         IReply? Earlier
     ) : IReply
     {
-        /// <summary>Of the whole tree, as far as the directory has heard.</summary>
+        /// <summary>The totals of the whole tree, as last reported to the directory.</summary>
         public TreeCounts Tree { get; init; }
 
-        /// <summary>Where open writers of the file have lately had uncommitted bytes; null: nowhere.</summary>
+        /// <summary>The filesystem on which open writers recently had uncommitted data for the file, or null.</summary>
         internal FsId? Writer { get; init; }
 
         /// <inheritdoc cref="WriterRules.IsBeingWritten"/>
@@ -202,11 +201,11 @@ public static partial class DirectoryProtocol
     {
         public DirectoryCounts Counts { get; init; }
 
-        /// <summary>Of the whole tree, as far as the directory has heard.</summary>
+        /// <summary>The totals of the whole tree, as last reported to the directory.</summary>
         public TreeCounts Tree { get; init; }
     }
 
-    // events: append fields, never change their meaning
+    // Events. Fields may be appended, but their meaning must never change.
 
     /// <summary>
     /// Represents a permanently stored change to a directory. Each event record provides everything needed to process
@@ -216,24 +215,24 @@ public static partial class DirectoryProtocol
     {
         Stamp Stamp { get; }
 
-        /// <summary>The directory after the event. Never fails on an event that the rules decided.</summary>
+        /// <summary>Returns the state after the event. Never fails for an event that the rules produced.</summary>
         DirectoryState ApplyTo(DirectoryState directory);
 
-        /// <summary>What the event changes. The rows of the indexes follow from it.</summary>
-        /// <param name="before">The directory before the event.</param>
+        /// <summary>Returns the items that the event changes, from which the index changes are derived.</summary>
+        /// <param name="before">The state of the directory before the event.</param>
         Touched TouchedIn(DirectoryState before);
 
-        /// <summary>What a repetition of the operation is answered; null: it is judged afresh.</summary>
+        /// <summary>Returns the reply for a retry of the operation, or null if a retry is evaluated again.</summary>
         IRememberedReply? ReplyOf(DirectoryId directory);
     }
 
-    /// <summary>A repetition of the operation changes nothing and is answered <see cref="Done"/>.</summary>
+    /// <summary>An event whose operation, if retried, changes nothing and returns <see cref="Done"/>.</summary>
     public interface IDoneEvent : IEvent
     {
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => new Done(directory, Stamp.Op);
     }
 
-    /// <summary>A repetition of the operation is judged afresh, and that is harmless.</summary>
+    /// <summary>An event whose operation can safely be evaluated again if it is retried.</summary>
     public interface IRepeatableEvent : IEvent
     {
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => null;
@@ -245,14 +244,14 @@ public static partial class DirectoryProtocol
     /// </summary>
     public readonly record struct Stamp(OpId Op, ulong AnsweredBelow, Instant At);
 
-    // signals: never leave the process
+    // Local signals, which never leave the process.
 
-    /// <summary>Time passes: expire opens, repeat orders.</summary>
+    /// <summary>A timer message that expires opens and resends pending requests.</summary>
     public sealed record Tick;
 
-    /// <summary>Time passes: tell what is owed about totals.</summary>
+    /// <summary>A timer message that sends pending updates of the tree totals.</summary>
     public sealed record TotalsTick;
 
-    /// <summary>Answer what is pending, then stop: hand-off and passivation.</summary>
+    /// <summary>Stops the actor after its pending replies are sent. Used for hand-off and passivation.</summary>
     public sealed record Stop;
 }

@@ -11,8 +11,8 @@ using static Eos.Namespace.EntryShapes;
 namespace Eos.Namespace;
 
 /// <summary>
-/// The bytes of what directories are told and answer. Field numbers are never reused. Events and snapshots:
-/// <see cref="DirectoryStore"/>.
+/// Serializes the commands, queries and replies of directories. Field numbers are never reused. For events and
+/// snapshots, see <see cref="DirectoryStore"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryWire
@@ -42,7 +42,7 @@ public static class DirectoryWire
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            // commands: 1 directory, 2 call
+            // Commands. Field 1 is the directory, and field 2 the call.
             Command<Begin>(
                 "dir.begin",
                 (m, w) => w.Part(3, RecordShapes.Directory, m.Seed),
@@ -157,7 +157,7 @@ public static class DirectoryWire
                 },
                 r => new AskRemoved(To(r), CallOf(r), new DirectoryId(r.UInt(3)), r.Part(4, KernelShapes.Op))
             ),
-            // queries: 1 directory, 2 op
+            // Queries. Field 1 is the directory, and field 2 the operation id.
             Query<Lookup>(
                 "dir.lookup",
                 (m, w) =>
@@ -193,7 +193,7 @@ public static class DirectoryWire
                 },
                 r => new ReadPage(To(r), OpOf(r), r.Text(3), r.UInt32(4))
             ),
-            // replies: 1 directory, 2 op
+            // Replies. Field 1 is the directory, and field 2 the operation id.
             Reply<Done>(
                 "dir.done",
                 (m, w) => w.Text(3, m.Stranded),

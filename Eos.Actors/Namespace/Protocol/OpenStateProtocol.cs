@@ -7,7 +7,7 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What directories do for the files that mounts have open.</summary>
+/// <summary>Defines the messages with which directories track the files that mounts have open.</summary>
 internal static class OpenStateProtocol
 {
     public static readonly Shape<KeyValuePair<FileId, Instant>> KeptCodec = new(
@@ -20,8 +20,8 @@ internal static class OpenStateProtocol
         r => KeyValuePair.Create(new FileId(r.UInt(1)), r.At(2))
     );
 
-    /// <summary>Answered <see cref="Held"/>. The gateway has checked the permissions.</summary>
-    /// <param name="Name">Empty: the file is detached.</param>
+    /// <summary>Updates a mount's hold and returns <see cref="Held"/>. The gateway checks permissions.</summary>
+    /// <param name="Name">The file's name, or empty if the file is detached.</param>
     public sealed record Hold(DirectoryId Directory, Call Call, string Name, FileId File, HoldKind Kind, ulong Mount)
         : IDetachedCommand
     {
@@ -35,12 +35,12 @@ internal static class OpenStateProtocol
 
     public sealed record Held(DirectoryId Directory, OpId Op, FileRecord File) : IReply;
 
-    /// <param name="Name">Empty: the file is detached.</param>
-    /// <param name="State">Null: no mount has it open.</param>
+    /// <param name="Name">The file's name, or empty if the file is detached.</param>
+    /// <param name="State">The new state, or null if no mount has the file open.</param>
     public sealed record OpenStateSet(Stamp Stamp, string Name, FileId File, OpenState? State) : IRepeatableEvent
     {
         /// <summary>
-        /// It recalls or revokes a delegation, so it is stored at once and ends the directory's leases.
+        /// Whether the event recalls or revokes a delegation, and so is stored at once and ends the directory's leases.
         /// </summary>
         public bool IsUrgent { get; init; }
 

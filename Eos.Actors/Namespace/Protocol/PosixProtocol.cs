@@ -7,10 +7,10 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What directories do for mounts: times, locks, and the exchange of names.</summary>
+/// <summary>Defines the directory messages for mounts: setting times and locks, and exchanging names.</summary>
 internal static class PosixProtocol
 {
-    /// <summary>Of a file, or of the directory itself (name empty). Null: the time stays.</summary>
+    /// <summary>Sets the times of a file, or of the directory if the name is empty. Null keeps a time.</summary>
     public sealed record SetTimes(DirectoryId Directory, Call Call, string Name, Instant? Accessed, Instant? Modified)
         : IOwnershipCommand
     {
@@ -18,7 +18,7 @@ internal static class PosixProtocol
     }
 
     /// <inheritdoc cref="MountProtocol.HoldLocks"/>
-    /// <param name="File">ESTALE if another one has the name.</param>
+    /// <param name="File">The expected file. ESTALE if another file has the name.</param>
     public sealed record SetLocks(DirectoryId Directory, Call Call, string Name, FileId File, LockClaim Claim)
         : IFileCommand
     {
@@ -51,7 +51,7 @@ internal static class PosixProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.FileOrSelf(Name);
     }
 
-    /// <param name="Locks">All locks of the file, as its attribute has them.</param>
+    /// <param name="Locks">All locks on the file, in the format of the lock attribute.</param>
     public sealed record LocksSet(Stamp Stamp, string Name, string Locks) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => RangeLockRules.Apply(directory, this);

@@ -9,31 +9,30 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Replicas that no file has any more. Their filesystem is ordered to delete them, again and again until it says that
-/// it has.
+/// Manages the deletion of unlinked replicas. A deletion order is resent until the filesystem confirms it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DeletionRules
 {
-    /// <summary>The orders that go out with the event that takes the file's name away.</summary>
+    /// <summary>Returns the deletion orders for all replicas of a file that is being removed.</summary>
     public static IEnumerable<Effect> OrdersFor(DirectoryId directory, FileRecord file) =>
         file.Content.Locations.Select(fs => Order(fs, directory, file.Id));
 
     public static Effect Order(FsId fs, DirectoryId directory, params ImmutableArray<FileId> files) =>
         new Effect.DeleteReplicas(new FstProtocol.DropReplicas(fs, directory, files));
 
-    /// <summary>One order for each filesystem that has replicas to delete.</summary>
+    /// <summary>Returns one order for each filesystem that has replicas to delete.</summary>
     public static ImmutableArray<Effect> Repeat(DirectoryState s, int filesPerOrder) =>
         s.Self is { } self ? [.. s.Unlinked.Select(u => Order(u.Key, self.Id, [.. u.Value.Take(filesPerOrder)]))] : [];
 
     /// <summary>
-    /// The orders that have to be obeyed before the file can come to these filesystems again. Who waits for that has
-    /// them repeated at once: a filesystem that was away has missed them.
+    /// Returns the deletion orders that must complete before these filesystems can store the file again. They are
+    /// resent at once, because a filesystem that was offline has missed them.
     /// </summary>
     internal static ImmutableArray<Effect> InTheWay(DirectoryState s, FileId file, params IEnumerable<FsId> places) =>
         [.. s.UnlinkedOf(file).Intersect(places).Select(fs => Order(fs, s.Self!.Id, file))];
 
-    /// <summary>A filesystem has deleted replicas.</summary>
+    /// <summary>Handles a filesystem's confirmation that it has deleted replicas.</summary>
     public static Decision ReplicaDropped(DirectoryState s, FstProtocol.ReplicaDropped c, Facts facts)
     {
         var noted = new FstProtocol.Noted(c.Op);
@@ -43,13 +42,13 @@ public static class DeletionRules
             : Decision.Accept(new ReplicasForgotten(new Stamp(c.Op, 0, facts.Now), c.Fs, known), noted);
     }
 
-    /// <summary>Those of the files whose replicas on the filesystem wait to be deleted.</summary>
+    /// <summary>Returns the given files whose replicas on the filesystem are waiting for deletion.</summary>
     public static ImmutableArray<FileId> WaitingAmong(DirectoryState s, FsId fs, ImmutableArray<FileId> files) =>
         s.Unlinked.TryGetValue(fs, out var waiting) ? [.. files.Where(waiting.Contains)] : [];
 
     /// <summary>
-    /// What may stay of the replicas that a filesystem found. Only what this directory remembers to have given away may
-    /// go: one whose journal was lost knows nothing, and ignorance deletes no stored bytes.
+    /// Decides which of the replicas that a filesystem found to keep. Only replicas recorded as unlinked are dropped,
+    /// so a lost journal never causes stored data to be deleted.
     /// </summary>
     public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q) => WhoOwns(s, q, DeletionPause.None);
 
@@ -74,23 +73,23 @@ public static class DeletionRules
             if (replica.IsUpdate)
                 return JudgeUpdate(s, replica);
             var file = replica.File;
-            // a file on its way is nowhere else yet
+            // A file in the outbox is not recorded in any other directory yet.
             if (owned.Contains(file) || leaving.Contains(file) || s.Kept.ContainsKey(file))
                 return FstProtocol.Ownership.Keep;
             if (unlinked.Contains(file))
                 return FstProtocol.Ownership.Drop;
-            if (s.Away.Contains(file)) // it lives on elsewhere
+            if (s.Away.Contains(file)) // The file has moved to another directory.
                 return FstProtocol.Ownership.Keep;
             if (s.Life == Life.Unborn)
                 return FstProtocol.Ownership.Stranger;
-            // an open that is out of time counts until its end is stored: another node's clock may allow its commit
+            // An expired open is valid until its end is stored, because another node's clock may allow the commit.
             return s.Opens.TryGetValue(replica.Open, out var open) && open.File == file
                 ? FstProtocol.Ownership.Wait
                 : FstProtocol.Ownership.Unknown;
         }
     }
 
-    /// <summary>Changes count when the file's bytes are theirs. Where the file is away, its directory knows.</summary>
+    /// <summary>Keeps an update if it is the file's current data. A moved file's new directory decides.</summary>
     private static FstProtocol.Ownership JudgeUpdate(DirectoryState s, FstProtocol.Held update)
     {
         if (s.Opens.ContainsKey(update.Open))
@@ -99,7 +98,7 @@ public static class DeletionRules
             ?? s.Outbox.Values.FirstOrDefault(handover => handover.File.Id == update.File)?.File;
         if (file is not null)
             return file.Open == update.Open ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.GivenUp;
-        // the file is removed, and its deletion waits for these bytes to be settled
+        // The file was removed, and its deletion is waiting for this update to be resolved.
         var isHere =
             !s.Away.Contains(update.File) || s.Detached.Find(DirectoryState.DetachedKey(update.File)) is not null;
         if (isHere && !s.UnlinkedOf(update.File).IsEmpty)

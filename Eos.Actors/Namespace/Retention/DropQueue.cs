@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Joins the orders to delete replicas that a directory gives in quick succession. Each order costs its filesystem two
+/// Batches the replica deletion orders that a directory issues in quick succession. Each order costs its filesystem two
 /// journal writes, and the directory a commit.
 /// </summary>
 internal sealed class DropQueue
@@ -14,10 +14,10 @@ internal sealed class DropQueue
 
     private readonly Dictionary<FsId, HashSet<FileId>> _files = [];
 
-    /// <summary>Orders are queued. The first one after a pause is not.</summary>
+    /// <summary>Whether orders are being queued. The first order after an idle period is sent at once.</summary>
     public bool IsGathering { get; set; }
 
-    /// <returns>False: the directory would not repeat the order, so it cannot wait.</returns>
+    /// <returns>False if the order must be sent now, because the directory would not resend it.</returns>
     public bool TryAdd(FstProtocol.DropReplicas order, DirectoryState s)
     {
         if (DeletionRules.WaitingAmong(s, order.Fs, order.Files).Length < order.Files.Length)
@@ -28,7 +28,7 @@ internal sealed class DropQueue
         return true;
     }
 
-    /// <summary>The orders, without the files that are deleted by now, or that a mount has reported as open.</summary>
+    /// <summary>Dequeues all orders, omitting files that are already deleted or that a mount has open.</summary>
     public List<FstProtocol.DropReplicas> TakeAll(DirectoryState s, Instant now)
     {
         List<FstProtocol.DropReplicas> orders =

@@ -7,12 +7,12 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Editors save by renaming the file, writing a new one and removing the old one. So a file in a directory with
-/// versions remembers its last name for a short time, and its versions return to that name if it is removed.
+/// Supports editors that save by renaming a file, writing a new one and removing the old one. A renamed file in a
+/// versioned directory briefly remembers its former name, to which its versions return if it is removed.
 /// </summary>
 internal static class FormerName
 {
-    /// <summary>The value is `SECONDS/NAME`.</summary>
+    /// <summary>The attribute that holds the rename time and the former name, as <c>SECONDS/NAME</c>.</summary>
     public const string Key = "sys.eos.former-name";
 
     private const int LifetimeSeconds = 300;
@@ -25,7 +25,7 @@ internal static class FormerName
             []
         );
 
-    /// <summary>Null: the file was not renamed recently.</summary>
+    /// <summary>Returns the file's former name, or null if it was not renamed recently.</summary>
     public static string? Find(FileRecord file, Instant now) =>
         file.Attributes.GetValueOrDefault(Key)?.Split('/') is [var time, var name]
         && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)

@@ -6,7 +6,7 @@ using Eos.Kv;
 
 namespace Eos.Namespace;
 
-/// <summary>Which files a rule means: `PATTERN:AGE`, and `:&lt;SIZE` or `:&gt;SIZE`.</summary>
+/// <summary>A file selection rule: <c>PATTERN:AGE[:&lt;SIZE|:&gt;SIZE]</c>.</summary>
 internal sealed record LruMatch(string Pattern, Regex Names, TimeSpan Age, char Comparison, ulong Size)
 {
     public bool Fits(FileEntry entry, Instant now)
@@ -19,12 +19,10 @@ internal sealed record LruMatch(string Pattern, Regex Names, TimeSpan Age, char 
     }
 }
 
-/// <summary>
-/// What the attributes of a directory ask of the LRU service. An attribute that is wrong asks nothing.
-/// </summary>
-/// <param name="EmptyAge">Null: the directory stays.</param>
-/// <param name="Watermarks">Parts of the project's quota; null: there are none.</param>
-/// <param name="Fault">What is wrong with an attribute; null: nothing.</param>
+/// <summary>The LRU policy in a directory's attributes. Invalid attributes are ignored.</summary>
+/// <param name="EmptyAge">The age at which an empty directory is removed, or null for never.</param>
+/// <param name="Watermarks">The low and high fractions of the project quota, or null if unset.</param>
+/// <param name="Fault">The error in an invalid attribute, or null if all are valid.</param>
 internal sealed record LruPolicy(
     TimeSpan? EmptyAge,
     ImmutableArray<LruMatch> Expiries,
@@ -33,7 +31,7 @@ internal sealed record LruPolicy(
     Refusal? Fault
 );
 
-/// <summary>The grammar of `sys.lru.*`. Pure.</summary>
+/// <summary>Parses and validates the <c>sys.lru.*</c> attributes. Pure.</summary>
 internal static class LruRules
 {
     public const string Prefix = "sys.lru.";
@@ -44,7 +42,7 @@ internal static class LruRules
         Low = Prefix + "lowwatermark",
         High = Prefix + "highwatermark";
 
-    /// <summary>Seconds. `m` is missing on purpose: EOS reads `10m` as ten million seconds.</summary>
+    /// <summary>The age units, in seconds. Omits "m", because EOS reads "10m" as ten million seconds.</summary>
     private static readonly (string Suffix, long Seconds)[] Units =
     [
         ("min", 60),
@@ -57,7 +55,7 @@ internal static class LruRules
         ("", 1),
     ];
 
-    /// <summary>Why a directory may not have this attribute; null: it may, or it is none of these.</summary>
+    /// <summary>Returns an error if the attribute is an LRU setting with an invalid value, or null.</summary>
     public static Refusal? Check(string key, string value) =>
         key switch
         {
@@ -117,7 +115,7 @@ internal static class LruRules
         return isNumber && count * seconds <= uint.MaxValue ? TimeSpan.FromSeconds(count * seconds) : null;
     }
 
-    /// <summary>Null: one of them is wrong, so none counts.</summary>
+    /// <summary>Parses a list of rules. Returns null if any rule is invalid.</summary>
     private static ImmutableArray<LruMatch>? MatchesOf(string text, bool isGlob)
     {
         var matches = text.Split(',').Select(rule => MatchOf(rule, isGlob)).ToList();
@@ -150,13 +148,13 @@ internal static class LruRules
         };
     }
 
-    /// <summary>It must match the whole name, and takes time in proportion to the name.</summary>
+    /// <summary>Compiles a pattern that matches whole names in linear time. Returns null if invalid.</summary>
     private static Regex? NamesOf(string pattern)
     {
         const RegexOptions options = RegexOptions.NonBacktracking | RegexOptions.Singleline;
         try
         {
-            _ = new Regex(pattern); // alone, so that no bracket of it closes ours
+            _ = new Regex(pattern); // Parse it alone, so that it cannot close the enclosing group.
             return new Regex($@"\A(?:{pattern})\z", options);
         }
         catch (Exception wrong) when (wrong is ArgumentException or NotSupportedException)

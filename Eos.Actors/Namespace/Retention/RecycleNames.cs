@@ -5,15 +5,15 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>What a restore key names: a file or a tree, by its number.</summary>
+/// <summary>A restore key, which identifies a file or tree in the recycle bin by its id.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RecycleKey(ulong Id, bool IsTree)
 {
-    /// <summary>`fxid:` or `pxid:` with sixteen hexadecimal digits.</summary>
+    /// <summary>Formats the key as <c>fxid:</c> or <c>pxid:</c> followed by 16 hexadecimal digits.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{(IsTree ? "pxid" : "fxid")}:{Id:x16}");
 
-    /// <summary>Reads a key; one without a prefix is a file's. Null: it is none.</summary>
+    /// <summary>Parses a key, or returns null if it is invalid. A key without a prefix names a file.</summary>
     public static RecycleKey? Parse(string text)
     {
         var digits =
@@ -29,25 +29,23 @@ public readonly record struct RecycleKey(ulong Id, bool IsTree)
 }
 
 /// <summary>
-/// Where the recycle bin keeps what, as EOS does: `uid:UID/YEAR/MONTH/DAY/INDEX/`, in a project's bin `rid:CID/…`, and
-/// there the old path with `#:#` for `/`, a dot, the number of what was removed in sixteen digits, and `.d` behind a
-/// tree. A path that is too long for a name loses its beginning; the attribute <see cref="PathKey"/> has all of it.
+/// Defines the recycle bin's layout, which follows EOS: <c>uid:UID/YEAR/MONTH/DAY/INDEX/</c>, or <c>rid:CID/…</c> for a
+/// project. An entry's name is its old path with <c>#:#</c> for <c>/</c>, a dot, its id in 16 hex digits, and <c>.d</c>
+/// for a tree. An overlong path is truncated at the front; the attribute <see cref="PathKey"/> has the full path.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecycleNames
 {
-    /// <summary>Of an entry of the bin: the path that it had.</summary>
+    /// <summary>The attribute that holds the original path of a recycled entry.</summary>
     public const string PathKey = "sys.recycle.path";
 
-    /// <summary>Of an entry of the bin: who removed it, as JSON.</summary>
+    /// <summary>The attribute that records who removed a recycled entry, as JSON.</summary>
     public const string TraceKey = "sys.recycle.dtrace";
 
-    /// <summary>Of a file in the bin: the restore key of its versions.</summary>
+    /// <summary>The attribute that holds the restore key of a recycled file's versions.</summary>
     public const string VersionKey = "sys.recycle.version.key";
 
-    /// <summary>
-    /// Of a directory in the bin: its entries were removed before it, and lie in the bin by themselves.
-    /// </summary>
+    /// <summary>The attribute that marks a recycled directory whose entries were recycled separately first.</summary>
     internal const string EmptiedKey = "sys.recycle.emptied";
 
     private const string Slash = "#:#";
@@ -58,7 +56,7 @@ public static class RecycleNames
     public static string ProjectBin(DirectoryId project) =>
         string.Create(CultureInfo.InvariantCulture, $"rid:{project.Value}");
 
-    /// <summary>Year, month, day and index: four names.</summary>
+    /// <summary>Returns the four path components for a date: year, month, day and index.</summary>
     public static string[] DatedFolder(Instant at, int index)
     {
         var day = at.ToDateTimeOffset();
@@ -71,7 +69,7 @@ public static class RecycleNames
         ];
     }
 
-    /// <summary>The day of a dated folder; null: these names are not one's.</summary>
+    /// <summary>Parses the date of a dated folder. Returns null if the names are not a valid date.</summary>
     public static DateOnly? DayOf(string year, string month, string day) =>
         DateOnly.TryParseExact(
             $"{year}-{month}-{day}",
@@ -90,14 +88,14 @@ public static class RecycleNames
         {
             contracted = contracted[(char.IsHighSurrogate(contracted[0]) ? 2 : 1)..];
             if (contracted.StartsWith(Slash, StringComparison.Ordinal))
-                contracted = contracted[1..]; // what begins with a slash is whole
+                contracted = contracted[1..]; // Only a complete path may start with a slash.
         }
         return string.Create(CultureInfo.InvariantCulture, $"{contracted}.{key.Id:x16}{(key.IsTree ? ".d" : "")}");
     }
 
     /// <summary>
-    /// What an entry's name says: its key and the path that it had, unless that was too long; null: it is no entry's
-    /// name.
+    /// Parses an entry name into its key and original path, which is null if it was truncated. Returns null for other
+    /// names.
     /// </summary>
     public static (RecycleKey Key, string? Path)? Parse(string name)
     {

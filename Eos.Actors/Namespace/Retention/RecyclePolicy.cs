@@ -6,57 +6,55 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What the recycle bin is told to do: `recycle config`. Kept as text by key, so that what is not set has its default.
+/// The recycle bin's settings (<c>recycle config</c>), stored as text by key so that unset keys keep their defaults.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecyclePolicy
 {
-    /// <summary>EOS: half a year.</summary>
+    /// <summary>The default lifetime of recycled entries: half a year, as in EOS.</summary>
     public static readonly TimeSpan UsualLifetime = TimeSpan.FromDays(180);
 
     private static readonly TimeSpan ShortestLifetime = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>How far the bin is emptied below the ratio at which that begins.</summary>
+    /// <summary>The distance between the ratio at which purging starts and the low mark at which it stops.</summary>
     private const double LowMarkBelow = 0.1;
 
     public static readonly RecyclePolicy Usual = new();
 
-    /// <summary>False: what is removed is gone, wherever it was.</summary>
+    /// <summary>Whether the bin is enabled. If not, every removal is permanent.</summary>
     public bool Enabled { get; init; } = true;
 
-    /// <summary>
-    /// Everything that is removed comes into the bin; else what was below a directory with `sys.recycle`.
-    /// </summary>
+    /// <summary>Whether all removals use the bin, not only those below a directory with <c>sys.recycle</c>.</summary>
     public bool Enforced { get; init; }
 
-    /// <summary>The cleaner only says what it would do.</summary>
+    /// <summary>Whether the cleaner only reports what it would purge.</summary>
     public bool DryRun { get; init; }
 
     public TimeSpan Lifetime { get; init; } = UsualLifetime;
 
-    /// <summary>Old entries go only while more of the bin than this is used; null: always.</summary>
+    /// <summary>The fraction of the bin in use above which old entries are purged, or null for always.</summary>
     public double? Ratio { get; init; }
 
-    /// <summary>Bytes that the bin takes; 0: any number.</summary>
+    /// <summary>The capacity of the bin in bytes, or 0 for unlimited.</summary>
     public ulong Size { get; init; }
 
-    /// <summary>Entries that the bin takes; 0: any number.</summary>
+    /// <summary>The max number of entries in the bin, or 0 for unlimited.</summary>
     public ulong Inodes { get; init; }
 
-    /// <summary>Between two looks at what is too old.</summary>
+    /// <summary>The interval between scans for expired entries.</summary>
     public TimeSpan CollectInterval { get; init; } = TimeSpan.FromDays(1);
 
-    /// <summary>Between two removals of what a look found.</summary>
+    /// <summary>The interval between purges of the entries that a scan has found.</summary>
     public TimeSpan RemoveInterval { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>The use at which emptying ends.</summary>
+    /// <summary>The fraction of the bin in use at which purging stops.</summary>
     public double? LowMark => Ratio is { } ratio ? Math.Max(0, ratio - LowMarkBelow) : null;
 
     public static RecyclePolicy Parse(IEnumerable<KeyValuePair<string, string>> values) =>
         values.Aggregate(Usual, (policy, value) => policy.With(value.Key, value.Value).Policy ?? policy);
 
-    /// <summary>The policy with one key changed, or why not: EINVAL.</summary>
+    /// <summary>Returns the policy with one setting changed, or EINVAL for an invalid key or value.</summary>
     public (RecyclePolicy? Policy, Refusal? Refusal) With(string key, string value)
     {
         switch (key)
@@ -99,7 +97,7 @@ public sealed record RecyclePolicy
             (null, new Refusal(Errno.Invalid, $"{key} must be {wanted}, not '{value}'"));
     }
 
-    /// <summary>As `recycle config --dump` prints it. The marks are the sizes at which emptying ends.</summary>
+    /// <summary>Returns the values for <c>recycle config --dump</c>. Purging stops at the watermarks.</summary>
     public ImmutableArray<KeyValuePair<string, string>> Dump() =>
         [
             new("enabled", YesNo(Enabled)),

@@ -28,7 +28,7 @@ public static class RemovalRules
             return c.Refuse(Errno.Busy, "is a quota node");
         if (s.Entries.Count > 0)
             return c.Refuse(Errno.NotEmpty, "directory not empty");
-        // an open that changes a file has lost it by now, and can't be committed
+        // An open that modifies an existing file does not block removal: its file is gone, so it cannot commit.
         return s.Opens.Values.Any(o =>
             OpenRules.IsInUse(o, facts) && o.Plan is { Converts: null, Updates: null, Replaces: null }
         )
@@ -37,7 +37,7 @@ public static class RemovalRules
     }
 
     /// <summary>
-    /// Whoever meets a sealed directory waits for the outcome. Once the seal is old the parent is asked for it.
+    /// Makes the sender retry while the directory is sealed, and queries the parent once the seal has timed out.
     /// </summary>
     public static Decision AwaitParent(DirectoryState s, ICommand c, Facts facts)
     {
@@ -49,7 +49,7 @@ public static class RemovalRules
         return Decision.Answer(unknown, new Effect.SendCommand(ask));
     }
 
-    /// <summary>In the parent. A removal that was given up never happens.</summary>
+    /// <summary>Removes a sealed child's entry, unless the removal was aborted. Runs in the parent.</summary>
     public static Decision RemoveChild(DirectoryState s, RemoveChild c, Facts facts)
     {
         if (s.Aborted.Any(a => a.Child == c.Child && a.Removal == c.Call.Op))
@@ -73,7 +73,7 @@ public static class RemovalRules
             : c.Refuse(Errno.Busy, "not sealed by this operation");
     }
 
-    /// <summary>In the parent: the final answer about a removal that sealed a child.</summary>
+    /// <summary>Reports the final outcome of a removal, aborting it if still pending. Runs in the parent.</summary>
     public static Decision AskRemoved(DirectoryState s, AskRemoved c, Facts facts)
     {
         var isThere = s.Entries.ChildOf(c.Child) is not null;
@@ -84,11 +84,11 @@ public static class RemovalRules
             : Decision.Accept(new RemovalAborted(c.StampAt(facts), c.Child, c.Removal), reply);
     }
 
-    /// <summary>In the child: the answer to <see cref="AskRemoved"/>.</summary>
+    /// <summary>Handles the reply to <see cref="AskRemoved"/>. Runs in the child.</summary>
     public static Decision HandleDecided(DirectoryState s, RemovalDecided answer, Facts facts)
     {
         if (answer.Directory != s.Self?.Parent)
-            return Decision.Nothing; // it was asked before this directory was moved
+            return Decision.Nothing; // The query was sent before this directory was moved.
         if (s.Life != Life.Sealed || s.Removal!.Value.Op != answer.Removal)
             return Decision.Nothing;
         var stamp = new Stamp(answer.Op, 0, facts.Now);

@@ -6,11 +6,11 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// A file gets the bytes that disks have of it, where those that it names are gone, as after a restore of the
-/// metadata. Nothing is deleted. Root only.
+/// Points a file whose recorded data is gone at the data found on disk, for example after a metadata restore. Nothing
+/// is deleted. Root only.
 /// </summary>
-/// <param name="Replaces">The version that the file must still have.</param>
-/// <param name="Found">Its open, content and time of modification count.</param>
+/// <param name="Replaces">The open id that the file must still have.</param>
+/// <param name="Found">The record whose open id, content and modification time are adopted.</param>
 internal sealed record TakeVersion(DirectoryId Directory, Call Call, string Name, OpenId Replaces, FileRecord Found)
     : INamedCommand
 {

@@ -7,19 +7,19 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Asks this node to tell the tape system that no name leads to a copy any more. It is repeated until it is answered
+/// Asks this node to notify the tape system that a tape copy is no longer referenced. It is resent until the reply is
 /// <see cref="Done"/>.
 /// </summary>
-/// <param name="Name">The last name of the file in <paramref name="Directory"/>.</param>
+/// <param name="Name">The file's last name in <paramref name="Directory"/>.</param>
 internal sealed record TapeNotice(OpId Op, DirectoryRecord Directory, string Name, FileRecord File)
     : Effect,
         INoSerializationVerificationNeeded
 {
-    /// <summary>The name of the actor that takes it.</summary>
+    /// <summary>The name of the actor that receives the notices.</summary>
     public const string Relay = "tape-notices";
 }
 
-/// <summary>A copy on tape is not needed any more. The notice waits in the outbox until it is delivered.</summary>
+/// <summary>Records that a tape copy is no longer needed. The notice stays in the outbox until delivered.</summary>
 internal sealed record TapeCopyDropped(Stamp Stamp, Handover Notice) : IRepeatableEvent
 {
     public static Manifest Manifest =>
@@ -35,15 +35,15 @@ internal sealed record TapeCopyDropped(Stamp Stamp, Handover Notice) : IRepeatab
 }
 
 /// <summary>
-/// Finds the copies on tape that a decision leaves without a file, whatever its command was. The notice is stored with
-/// the change, so the tape system hears of it after the change and in spite of a crash.
+/// Finds the tape copies that a decision orphans, for any command. The notice is stored with the change, so the tape
+/// system is notified only afterwards, and even after a crash.
 /// </summary>
 internal static class TapeNotices
 {
-    /// <summary>Such an entry of the outbox goes to no directory.</summary>
+    /// <summary>Checks whether an outbox item is a tape notice, which has no target directory.</summary>
     public static bool IsNotice(Handover handover) => handover.To == default && !handover.File.IsHardLink;
 
-    /// <summary>A removal is answered when its notice is delivered. An upload or a rename does not wait.</summary>
+    /// <summary>Adds tape notices to a decision. Only a removal waits for their delivery.</summary>
     public static Decision Add(DirectoryState s, object message, Decision decision, Facts facts)
     {
         if (
@@ -82,7 +82,7 @@ internal static class TapeNotices
         return decision;
     }
 
-    /// <summary>The copy of a file that was changed in place stays until the new contents are on tape.</summary>
+    /// <summary>Checks whether a modified file's new contents are on tape, making the old copy obsolete.</summary>
     private static bool IsArchivedAgain(FileRecord before, FileRecord now) =>
         now.IsOnTape() && now.TapeVersion() != before.TapeVersion();
 

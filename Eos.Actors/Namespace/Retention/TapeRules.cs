@@ -8,8 +8,8 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>One step of a file and its copy on tape; see <see cref="TapeCopy"/>.</summary>
-/// <param name="File">The file that must have the name.</param>
+/// <summary>Changes the tape state of a file. See <see cref="TapeCopy"/>.</summary>
+/// <param name="File">The id of the file that must have the name.</param>
 internal sealed record ChangeTape(
     DirectoryId Directory,
     Call Call,
@@ -19,7 +19,7 @@ internal sealed record ChangeTape(
     string Text
 ) : INamedCommand
 {
-    /// <summary>The only filesystem to evict from; null: all.</summary>
+    /// <summary>The filesystem to evict from, or null for all.</summary>
     public FsId? Fs { get; init; }
 
     LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
@@ -51,7 +51,7 @@ internal sealed record ChangeTape(
         );
 }
 
-/// <summary>Bytes leave the disks only while the very same are on tape.</summary>
+/// <summary>Decides on tape operations. Data is evicted from disk only if the same data is on tape.</summary>
 internal static class TapeRules
 {
     private const int MaxRequests = 64;
@@ -91,7 +91,7 @@ internal static class TapeRules
         };
     }
 
-    /// <summary>Users need `p` in the directory's `sys.acl`; the tape system is an administrator.</summary>
+    /// <summary>Requires <c>p</c> in the directory's <c>sys.acl</c>; only admins may report results.</summary>
     public static Refusal? Validate(Caller caller, DirectoryRecord directory, TapeStep step)
     {
         if (caller.IsPrivileged)
@@ -117,7 +117,7 @@ internal static class TapeRules
             : Await(c, requests, facts, since: file.Attributes.GetValueOrDefault(TapeCopy.RequestTimeKey));
     }
 
-    /// <param name="since">When the first of them came; null: now.</param>
+    /// <param name="since">The arrival time of the first request, or null for now.</param>
     private static Decision Await(ChangeTape c, string[] requests, Facts facts, string? since = null)
     {
         if (requests.Length == 0)
@@ -141,7 +141,7 @@ internal static class TapeRules
             return c.Refuse(Errno.Busy, "it is being written");
         if (c.Fs is { } only && !file.Content.Locations.Contains(only))
             return c.Refuse(Errno.NoEntry, $"it has no replica on filesystem {only}");
-        // an empty file can be read only where it has a replica
+        // An empty file keeps its replicas, because it cannot be read without one.
         var dropped =
             file.Content.Size == 0 ? [] : file.Content.Locations.RemoveAll(fs => c.Fs is { } one && fs != one);
         var change = Change(
@@ -160,7 +160,7 @@ internal static class TapeRules
         };
     }
 
-    /// <summary>Records the id of a REST request, so that a repeated release does not end another's hold.</summary>
+    /// <summary>Releases one hold and records the REST request id, so that a retry cannot release another.</summary>
     private static Decision Release(ChangeTape c, FileRecord file, Facts facts)
     {
         var counter = (TapeCopy.EvictCounterKey, Number(file.Holders() - 1));
@@ -171,7 +171,7 @@ internal static class TapeRules
         return Change(c, facts, [counter, (TapeCopy.ReleasedKey, string.Join(' ', released))]);
     }
 
-    /// <param name="changes">Without a value, the attribute goes.</param>
+    /// <param name="changes">The attributes to set. A null value removes the attribute.</param>
     private static Decision Change(ChangeTape c, Facts facts, (string Key, string? Value)[] changes)
     {
         var set = changes

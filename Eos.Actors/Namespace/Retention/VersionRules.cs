@@ -6,21 +6,21 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>How many versions of a file stay.</summary>
+/// <summary>Decides which versions of a file are kept.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class VersionRules
 {
-    /// <summary>As many as come.</summary>
+    /// <summary>The version count that keeps all versions.</summary>
     public const int All = HiddenNames.AllVersions;
 
     /// <summary>
-    /// Where the eleven bins of age begin, in days: one for each of a week's days, then the second and the third week,
-    /// the rest of the month, and what is older.
+    /// The start of each of the eleven age buckets, in days: one for each day of the first week, then the second week,
+    /// the third week, the rest of the month, and everything older.
     /// </summary>
     private static readonly int[] BinsBegin = [0, 1, 2, 3, 4, 5, 6, 7, 14, 21, 30];
 
     /// <summary>
-    /// How many versions a directory wants of its files; 0: none are made. The `sys.` attribute counts more.
+    /// Returns the number of versions to keep, or 0 for none. <c>sys.versioning</c> overrides <c>user.versioning</c>.
     /// </summary>
     public static int Wanted(IReadOnlyDictionary<string, string> attributes) =>
         attributes.TryGetValue("sys.versioning", out var value) || attributes.TryGetValue("user.versioning", out value)
@@ -28,9 +28,9 @@ public static class VersionRules
             : 0;
 
     /// <summary>
-    /// What goes when so many shall stay: all but the newest <paramref name="keep"/> and, of each bin of age that has
-    /// none of these, the oldest. The oldest, because it is the one that reaches the next bin: else nothing would ever
-    /// become a month old. Newest first; names that are no version's stay out of it.
+    /// Returns the versions to purge, newest first. Keeps the newest <paramref name="keep"/> and, in each age bucket
+    /// without one of those, the oldest, so that versions can age into the next bucket. Names that are not versions are
+    /// ignored.
     /// </summary>
     public static ImmutableArray<string> Superfluous(IEnumerable<FileEntry> versions, int keep, Instant now)
     {
@@ -55,7 +55,7 @@ public static class VersionRules
         return [.. older.Select(version => version.Name).Where(name => !oldestOfBins.Contains(name))];
     }
 
-    /// <summary>Why a directory may not have this attribute; null: it may.</summary>
+    /// <summary>Returns an error if the attribute is a version count with an invalid value, or null.</summary>
     public static Refusal? Check(string key, string value) =>
         key is "sys.versioning" or "user.versioning"
         && !int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)

@@ -5,38 +5,36 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <remarks>Files that were removed and wait for their replicas to be deleted.</remarks>
+/// <remarks>This part tracks removed files whose replicas have not been deleted yet.</remarks>
 public sealed partial record DirectoryState
 {
-    /// <summary>
-    /// Their records, by number: pages, as entries have, so that many are neither in memory nor in each snapshot.
-    /// </summary>
+    /// <summary>The records of removed files by id, paged so that they don't fill memory or every snapshot.</summary>
     public EntryPages Detached { get; init; } = EntryPages.Empty;
 
-    /// <summary>Those that mounts had open, and until when their replicas stay.</summary>
+    /// <summary>The removed files that mounts had open, each with the time until which its replicas are kept.</summary>
     internal ImmutableSortedDictionary<FileId, Instant> Kept { get; init; } =
         ImmutableSortedDictionary<FileId, Instant>.Empty;
 
-    /// <summary>About what it takes in memory.</summary>
+    /// <summary>The approximate size of this state in memory, in bytes.</summary>
     public long Bytes => Entries.Bytes + (Detached.Count == 0 ? 0 : Detached.Bytes) + (Self?.Bytes ?? 0);
 
     /// <summary>All pages that a snapshot stores.</summary>
     public IEnumerable<EntryPage> Pages => Entries.Pages.Concat(Detached.Pages);
 
-    /// <summary>Under which name the record of a detached file stands.</summary>
+    /// <summary>Returns the key under which the record of a removed file is stored.</summary>
     public static string DetachedKey(FileId file) => file.Value.ToString("x16", CultureInfo.InvariantCulture);
 
-    /// <summary>With the name that it had, and who has not deleted it yet; null: there is none.</summary>
+    /// <summary>Returns a removed file with its last name and pending deletions, or null if it has no record.</summary>
     public FileEntry? DetachedOf(FileId file) =>
         Detached.Find(DetachedKey(file)) is DetachedEntry detached
             ? new FileEntry(detached.LastName, detached.File) { Unlinked = UnlinkedOf(file) }
             : null;
 
-    /// <summary>Filesystems that have not said yet that they have deleted the file.</summary>
+    /// <summary>Returns the filesystems that have not yet confirmed the deletion of the file.</summary>
     public ImmutableArray<FsId> UnlinkedOf(FileId file) =>
         Unlinked.IsEmpty ? [] : [.. Unlinked.Where(u => u.Value.Contains(file)).Select(u => u.Key)];
 
-    /// <summary>An entry as it is shown: with the filesystems that are to delete a replica of it.</summary>
+    /// <summary>Returns the entry with the list of filesystems that must still delete a replica of its file.</summary>
     internal DirectoryEntry Shown(DirectoryEntry entry)
     {
         if (Unlinked.IsEmpty || entry is not FileEntry file)
@@ -46,7 +44,7 @@ public sealed partial record DirectoryState
     }
 
     /// <summary>
-    /// The file has no name here any more: its replicas wait to be deleted, and its record waits for them.
+    /// Queues the replicas of a removed file for deletion, and keeps its record until they are deleted.
     /// </summary>
     private DirectoryState WithDetached(string lastName, FileRecord file)
     {
@@ -56,7 +54,7 @@ public sealed partial record DirectoryState
         return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), file.WithLocations([]), lastName));
     }
 
-    /// <summary>The record of a file without replicas stays only while a mount may have it open.</summary>
+    /// <summary>Stores a removed file's record; without replicas, only while a mount may have it open.</summary>
     internal DirectoryState WithDetachedEntry(DetachedEntry entry)
     {
         var (id, hasReplicas) = (entry.File.Id, IsUnlinked(entry.File.Id));
@@ -71,7 +69,7 @@ public sealed partial record DirectoryState
         return this with { Detached = Detached.Set(entry), Kept = Kept.SetItem(id, until) };
     }
 
-    /// <summary>The filesystem has deleted these files, or nobody waits for it. Records that nobody needs go.</summary>
+    /// <summary>Drops a filesystem's confirmed or abandoned deletions, and records no longer needed.</summary>
     internal DirectoryState WithDeletionsForgotten(FsId fs, ImmutableArray<FileId> files)
     {
         if (!Unlinked.TryGetValue(fs, out var waiting))

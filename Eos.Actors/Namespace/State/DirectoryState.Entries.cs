@@ -4,13 +4,13 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>What touching, locking, tagging and another layout change of a file that is there.</remarks>
+/// <remarks>This part applies changes to existing files: touch, locks, location tags, content and layout.</remarks>
 public sealed partial record DirectoryState
 {
     internal DirectoryState WithTouched(FileTouched x)
     {
         if (Entries.Find(x.Name) is not FileEntry entry)
-            return this; // as in FindFile
+            return this; // The journal rejected the event that created the file; see FindFile.
         var file = entry.File.ModifiedAt(x.Stamp.At);
         if (!x.Truncated)
             return WithRecord(entry, file);

@@ -5,28 +5,28 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>Files that leave for other directories, and that come from others.</remarks>
+/// <remarks>This part applies handovers, in which a file is passed from one directory to another.</remarks>
 public sealed partial record DirectoryState
 {
-    /// <summary>Files on their way, by the number of their leaving.</summary>
+    /// <summary>The files that are being handed over to other directories, by handover number.</summary>
     public ImmutableSortedDictionary<ulong, Handover> Outbox { get; init; } =
         ImmutableSortedDictionary<ulong, Handover>.Empty;
 
-    /// <summary>The last number of the outbox.</summary>
+    /// <summary>The highest handover number used so far.</summary>
     public ulong Handed { get; init; }
 
     /// <summary>
-    /// Files that have left lately, the oldest first: a server that repeats its commit must hear that it was stored,
-    /// else it deletes bytes that live on elsewhere.
+    /// The files that recently left this directory, oldest first. A data server that retries the commit of such a file
+    /// must get a success response, or it would delete data that another directory still refers to.
     /// </summary>
     public ImmutableQueue<(FileId File, Instant At)> Departed { get; init; } = [];
 
-    /// <summary>The same for looking up.</summary>
+    /// <summary>The file ids in <see cref="Departed"/>, for fast lookup.</summary>
     public ImmutableHashSet<FileId> Away { get; init; } = [];
 
     /// <summary>
-    /// Without what has the name. <paramref name="leaves"/> null: its replicas wait to be deleted; else it goes to the
-    /// outbox, and with it comes the version directory that is made for it.
+    /// Removes the entry. If <paramref name="leaves"/> is null, its replicas are queued for deletion. Otherwise the
+    /// file goes to the outbox, and its version directory is added if the handover creates one.
     /// </summary>
     internal DirectoryState WithoutFile(string name, Handover? leaves, Instant at)
     {
@@ -48,11 +48,11 @@ public sealed partial record DirectoryState
             Handed = Math.Max(Handed, leaves.Number),
         };
 
-    /// <summary>The file has left; those that left long ago are forgotten.</summary>
+    /// <summary>Records that the file has left this directory, and drops expired departure records.</summary>
     private DirectoryState WithDeparted(FileRecord file, Instant at)
     {
         if (file.Opened is not null && RewriteRules.IsUnfilled(file))
-            return this; // the commit of its first bytes must not count as repeated
+            return this; // The commit of the file's first bytes must not be treated as a retry.
 
         var departed = Departed;
         var away = Away;
@@ -64,9 +64,7 @@ public sealed partial record DirectoryState
         return this with { Departed = departed.Enqueue((file.Id, at)), Away = away.Add(file.Id) };
     }
 
-    /// <summary>
-    /// A file may come back before its arrival elsewhere is confirmed. Its replicas then count for its entry alone.
-    /// </summary>
+    /// <summary>Clears the outbox locations of a file that returns unconfirmed, so its replicas count once.</summary>
     private DirectoryState WithReturned(FileId file) =>
         Outbox
             .Values.Where(handover => handover.File.Id == file)

@@ -4,18 +4,18 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>Entries that are renamed into other directories, and that come from others.</remarks>
+/// <remarks>This part applies renames that move entries between directories.</remarks>
 public sealed partial record DirectoryState
 {
-    /// <summary>Names that are held for entries of other directories.</summary>
+    /// <summary>The names that are reserved for entries being moved in from other directories.</summary>
     public ImmutableSortedDictionary<string, PreparedMove> Prepared { get; init; } =
         ImmutableSortedDictionary.Create<string, PreparedMove>(NameOrder.Instance);
 
-    /// <summary>Renamings that were decided here and whose targets may not know yet.</summary>
+    /// <summary>The renames that this directory has decided and whose targets may not have the result yet.</summary>
     public ImmutableDictionary<OpId, MoveOutcome> Moves { get; init; } = ImmutableDictionary<OpId, MoveOutcome>.Empty;
 
     /// <summary>
-    /// The number of the mover's work that brought this directory to its parent; 0: it was made there.
+    /// The sequence number of the move that put this directory in its parent, or 0 if it was created there.
     /// </summary>
     public ulong LastMove { get; init; }
 
@@ -27,11 +27,11 @@ public sealed partial record DirectoryState
 
     internal DirectoryState WithoutHeldName(string name) => this with { Prepared = Prepared.Remove(name) };
 
-    /// <summary>The entry leaves. Whoever has a file orders the deletion of its old replicas.</summary>
+    /// <summary>Removes an entry that moves away; the target takes over its pending replica deletions.</summary>
     internal DirectoryState WithMovedOut(EntryMoved x)
     {
         if (Entries.Find(x.Name) is not { } entry)
-            return this; // as in FindFile
+            return this; // The journal rejected the event that created the entry; see FindFile.
         var left = Departing(entry);
         var next = left is FileEntry file
             ? WithDeparted(file.File, x.Stamp.At).WithoutDeletionsOf(file.File.Id, file.Unlinked)
@@ -40,7 +40,7 @@ public sealed partial record DirectoryState
         return next.WithoutName(entry).WithMove(outcome);
     }
 
-    /// <summary>An entry as another directory gets it.</summary>
+    /// <summary>Returns the entry in the form in which it is sent to another directory.</summary>
     internal DirectoryEntry Departing(DirectoryEntry entry) =>
         Shown(entry) is FileEntry file ? file with { File = PosixRules.Leaving(Self!, file.File) } : entry;
 
@@ -49,15 +49,15 @@ public sealed partial record DirectoryState
 
     internal DirectoryState WithoutMove(OpId op) => this with { Moves = Moves.Remove(op) };
 
-    /// <summary>Programs don't see where the hidden file of hard links lies.</summary>
+    /// <summary>Updates the directory's times, unless the name is that of a hidden hard link target.</summary>
     internal DirectoryState WithNameChanged(string name, Instant at) =>
         Api.EntryRoles.OfName(name) == Api.EntryRole.HardLinkTarget ? this : ModifiedAt(at);
 
     internal DirectoryState WithMove(MoveOutcome outcome) => this with { Moves = Moves.SetItem(outcome.Op, outcome) };
 
     /// <summary>
-    /// The entry is here. If it left this directory before, the rows of the indexes that say so are not this
-    /// directory's any more.
+    /// Adds an entry that was moved in. If the entry left this directory earlier, this directory no longer owns the
+    /// index rows of that move.
     /// </summary>
     internal DirectoryState WithMovedIn(MoveFinished x)
     {
@@ -83,7 +83,7 @@ public sealed partial record DirectoryState
         };
 
     /// <summary>
-    /// Renamings by which the same file or sub-directory has left, and whose rows are this directory's.
+    /// Returns earlier moves of the same file or subdirectory whose index rows this directory still owns.
     /// </summary>
     internal IEnumerable<MoveOutcome> EarlierMovesOf(DirectoryEntry entry) =>
         Moves.Values.Where(move => move.HasRows && IsSame(move.Entry, entry));

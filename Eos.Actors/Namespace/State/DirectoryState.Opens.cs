@@ -5,10 +5,10 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>Uploads: from the granted open to the commit, or to the end without one.</remarks>
+/// <remarks>This part applies the events of an upload, from the open to its commit, abort or expiry.</remarks>
 public sealed partial record DirectoryState
 {
-    /// <summary>An earlier open of the same name ends.</summary>
+    /// <summary>Adds an open and ends any earlier open of the same name.</summary>
     internal DirectoryState WithOpen(OpenRecord open)
     {
         var cleared = Current.TryGetValue(open.Name, out var superseded) ? WithoutOpen(superseded) : this;
@@ -33,7 +33,7 @@ public sealed partial record DirectoryState
     }
 
     /// <summary>
-    /// An open that was not out of time has come to a filesystem: whoever sent it there has had the answer.
+    /// Ends opens. One that ends before it expires has reached a filesystem, so its client has the response.
     /// </summary>
     internal DirectoryState WithOpensEnded(OpensEnded x)
     {
@@ -47,7 +47,7 @@ public sealed partial record DirectoryState
         return next;
     }
 
-    /// <summary>The same file at other places, in another layout.</summary>
+    /// <summary>Applies a conversion: the file keeps its id and gets a new layout and new locations.</summary>
     private DirectoryState WithConverted(OpenRecord open, FileCommitted x)
     {
         if (ConversionRules.FindSource(this, open) is not { } entry)
@@ -68,12 +68,12 @@ public sealed partial record DirectoryState
             .WithUnlinked(file.Id, left);
     }
 
-    /// <summary>The upload has come to a filesystem: whoever sent it there has had the answer.</summary>
+    /// <summary>Applies a commit, which proves that the client received the response to its open.</summary>
     internal DirectoryState WithCommit(FileCommitted x)
     {
         var answered = WithAnswered(x.Open.Op);
         if (!Opens.TryGetValue(x.Open, out var open))
-            return answered; // the journal has rejected its open, and nobody was told of either
+            return answered; // The journal rejected the open, and neither event was acknowledged.
         if (open.Plan.Converts is not null)
             return answered.WithoutOpen(x.Open).WithConverted(open, x);
 
@@ -110,12 +110,12 @@ public sealed partial record DirectoryState
         if (open.Plan.Import is { } import)
             file = ImportRules.Apply(Self!, file with { Owner = open.Owner }, import);
         var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
-        var unused = open.Plan.WithoutStripes(x.Locations); // they may have a part
+        var unused = open.Plan.WithoutStripes(x.Locations); // These filesystems may hold partial data.
         var stored = cleared
             .WithEntry(new FileEntry(open.Name, file.WithDropsOf(unused)))
             .WithUnlinked(file.Id, unused);
 
-        // A mount's write changes no name. Sync clients find it by the directory's time, where that is passed up.
+        // A mount's write changes no name, so mtime changes only if it is propagated, for sync clients to see.
         return open.Plan is { Continues: true, IsHeldOpen: true } && !PassesChanges
             ? stored
             : stored.ModifiedAt(x.Stamp.At);

@@ -5,9 +5,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <remarks>
-/// Mode, owner and attributes, of the directory itself (name empty) and of its files. They change ctime only.
-/// </remarks>
+/// <remarks>Changes of mode, owner and attributes (empty name: of the directory). They update only ctime.</remarks>
 public sealed partial record DirectoryState
 {
     internal DirectoryState WithMode(ModeChanged x) =>
@@ -30,7 +28,7 @@ public sealed partial record DirectoryState
             attributes.SetItems(x.Set).RemoveRange(x.Removed);
     }
 
-    /// <summary>What the entry of a sub-directory says of it is what access is judged by here.</summary>
+    /// <summary>Updates the owner and mode in a subdirectory's entry, which are used for access checks.</summary>
     internal DirectoryState WithChild(ChildLearnt x)
     {
         if (Entries.Find(x.Name) is not ChildEntry child || child.Id != x.Child)
@@ -45,7 +43,7 @@ public sealed partial record DirectoryState
             Self = change(Self!).ChangedAt(at),
         };
 
-    /// <summary>Nothing happens if there is no such file: see <see cref="FindFile"/>.</summary>
+    /// <summary>Changes a file's record, or does nothing if the file is missing (see <see cref="FindFile"/>).</summary>
     private DirectoryState WithFile(string name, Instant at, Func<FileRecord, FileRecord> change)
     {
         if (Entries.Find(name) is not FileEntry entry)

@@ -5,27 +5,27 @@ namespace Eos.Namespace;
 
 public sealed partial record DirectoryState
 {
-    /// <summary>The attribute by which a directory takes part in passing changes up.</summary>
+    /// <summary>The attribute that makes a directory propagate modification times to its parent.</summary>
     public const string Propagation = "sys.mtime.propagation";
 
     public Totals Totals { get; init; } = Totals.Empty;
 
-    /// <summary>Empty unless this is a quota node.</summary>
+    /// <summary>The quota state; empty unless this directory is a quota node.</summary>
     public QuotaNode Quota { get; init; } = QuotaNode.Empty;
 
     /// <summary>
-    /// Changes below, as far as they were passed up to here, show in this directory, and are passed on from here.
+    /// Whether this directory reflects modification times from its subtree and propagates them to its parent.
     /// </summary>
     public bool PassesChanges => Self!.Attributes.TryGetValue(Propagation, out var value) && value == "1";
 
     /// <summary>
-    /// The newest change of names in the tree: EOS's sync time. A change goes up from the directory where it was as
-    /// long as the directories on the way have <see cref="Propagation"/>.
+    /// The time of the latest name change in the tree (EOS's sync time). A change propagates upward as long as each
+    /// directory on the path has <see cref="Propagation"/>.
     /// </summary>
     public Instant TreeModified =>
         PassesChanges && Totals.Below.Modified > Self!.Times.Modified ? Totals.Below.Modified : Self!.Times.Modified;
 
-    /// <summary>What lies in the whole tree, as far as it was heard of. O(owners).</summary>
+    /// <summary>The totals of the whole tree, as far as subdirectories have reported them. Costs O(owners).</summary>
     public TreeTotals Tree =>
         new(
             Counts.Files + Totals.Below.Files,
@@ -35,7 +35,7 @@ public sealed partial record DirectoryState
             Totals.Own.IsEmpty ? Totals.Below.Usage : UsageTable.Sum([Totals.Own, Totals.Below.Usage])
         );
 
-    /// <summary>The same without owners: O(1).</summary>
+    /// <summary>The totals of the whole tree without the usage per owner. Costs O(1).</summary>
     public TreeCounts TreeCounts =>
         new(
             Counts.Files + Totals.Below.Files,
@@ -44,7 +44,7 @@ public sealed partial record DirectoryState
             TreeModified
         );
 
-    /// <summary>What the parent is told.</summary>
+    /// <summary>The totals that this directory reports to its parent.</summary>
     public ChildReport Report
     {
         get
@@ -61,7 +61,7 @@ public sealed partial record DirectoryState
         }
     }
 
-    /// <summary>The directory becomes a quota node, or is none any more.</summary>
+    /// <summary>Sets whether the directory is a quota node, and its quota state.</summary>
     internal DirectoryState WithQuota(bool isNode, QuotaNode quota) =>
         this with
         {
@@ -69,7 +69,7 @@ public sealed partial record DirectoryState
             Quota = quota,
         };
 
-    /// <summary>With a new version if there is something new to tell the parent.</summary>
+    /// <summary>Increments the version of the totals if the report to the parent has changed.</summary>
     private DirectoryState WithNextVersion(DirectoryState before)
     {
         if (before.Self is null || !HasNewsSince(before))

@@ -6,7 +6,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>How far a directory's life has come. Append only.</summary>
+/// <summary>The lifecycle stage of a directory. The values are stored, so only append new ones.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Life
 {
@@ -16,7 +16,7 @@ public enum Life
     Gone = 3,
 }
 
-/// <summary>A removal that a child was sealed for and that will never happen.</summary>
+/// <summary>A removal that was aborted after the subdirectory had been sealed for it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AbortedRemoval(DirectoryId Child, OpId Removal, Instant At);
 
@@ -31,7 +31,7 @@ public sealed partial record DirectoryState
 
     public Life Life { get; init; } = Life.Unborn;
 
-    /// <summary>Own attributes; null before the beginning.</summary>
+    /// <summary>The directory's own metadata, or null until the directory is initialized.</summary>
     public DirectoryRecord? Self { get; init; }
 
     /// <summary>The removal that sealed this directory, and when.</summary>
@@ -41,33 +41,33 @@ public sealed partial record DirectoryState
 
     public DirectoryCounts Counts { get; init; }
 
-    /// <summary>Granted opens by id; at most one for a name.</summary>
+    /// <summary>The granted opens by id. A name has at most one.</summary>
     public ImmutableDictionary<OpenId, OpenRecord> Opens { get; init; } = ImmutableDictionary<OpenId, OpenRecord>.Empty;
 
     /// <summary>The current open of each name that has one.</summary>
     public ImmutableDictionary<string, OpenId> Current { get; init; } = ImmutableDictionary<string, OpenId>.Empty;
 
     /// <summary>
-    /// Replicas that no file here has any more, by filesystem, until that filesystem says that the bytes are gone.
+    /// The unlinked replicas by filesystem. Each is listed until its filesystem confirms the deletion.
     /// </summary>
     public ImmutableSortedDictionary<FsId, ImmutableSortedSet<FileId>> Unlinked { get; init; } =
         ImmutableSortedDictionary<FsId, ImmutableSortedSet<FileId>>.Empty;
 
-    /// <summary>Kept for <see cref="Outcomes.Keep"/>: a late order to remove such a child is refused.</summary>
+    /// <summary>Aborted removals, kept for <see cref="Outcomes.Keep"/> to reject late removal commands.</summary>
     public ImmutableList<AbortedRemoval> Aborted { get; init; } = [];
 
-    /// <summary>The names of files on which mounts have locks, and when these were last claimed.</summary>
+    /// <summary>The names of files that mounts have locked, with the time of the last claim of each.</summary>
     internal ImmutableSortedDictionary<string, Instant> Locked { get; init; } =
         ImmutableSortedDictionary.Create<string, Instant>(StringComparer.Ordinal);
 
     public Outcomes Seen { get; init; } = Outcomes.Empty;
 
-    /// <summary>In a snapshot: pages of the one before it that this one does not name.</summary>
+    /// <summary>In a snapshot, the keys of the previous snapshot's pages that this one no longer uses.</summary>
     public ImmutableArray<ulong> ReplacedPages { get; init; } = [];
 
     /// <summary>
-    /// The only writer of state, live and in recovery. Never fails on an event that <see cref="DirectoryRules"/>
-    /// decided.
+    /// Applies an event. All state changes go through this method, both live and in recovery. It never fails on an
+    /// event that <see cref="DirectoryRules"/> produced.
     /// </summary>
     public DirectoryState Apply(IEvent e)
     {
@@ -78,10 +78,10 @@ public sealed partial record DirectoryState
         return next with { Seen = next.Seen.With(e.Stamp, answer) };
     }
 
-    /// <summary>The client of this operation has had the answer.</summary>
+    /// <summary>Records that the client has received the response to the operation.</summary>
     private DirectoryState WithAnswered(OpId op) => this with { Seen = Seen.WithAnswered(op) };
 
-    /// <summary>Names have changed: mtime and ctime.</summary>
+    /// <summary>Updates the directory's mtime and ctime after a change to its names.</summary>
     internal DirectoryState ModifiedAt(Instant now) => this with { Self = Self!.ModifiedAt(now) };
 
     internal DirectoryState WithAbortedRemoval(RemovalAborted x)
@@ -90,9 +90,9 @@ public sealed partial record DirectoryState
         return this with { Aborted = recent.Add(new AbortedRemoval(x.Child, x.Removal, x.Stamp.At)) };
     }
 
-    // entries
+    // Entries
 
-    /// <summary>With this entry, in place of what had its name.</summary>
+    /// <summary>Adds the entry, replacing any entry of the same name.</summary>
     internal DirectoryState WithEntry(DirectoryEntry entry)
     {
         var cleared = WithoutEntry(entry.Name);
@@ -104,7 +104,7 @@ public sealed partial record DirectoryState
         };
     }
 
-    /// <summary>Without that name. A file's replicas wait to be deleted.</summary>
+    /// <summary>Removes the named entry. If it is a file, its replicas are queued for deletion.</summary>
     internal DirectoryState WithoutEntry(string name)
     {
         if (Entries.Find(name) is not { } entry)
@@ -113,7 +113,7 @@ public sealed partial record DirectoryState
         return entry is FileEntry file ? next.WithDetached(name, file.File) : next;
     }
 
-    /// <summary>Without the entry's name, and nothing is said of its replicas.</summary>
+    /// <summary>Removes the entry without queuing its replicas for deletion.</summary>
     private DirectoryState WithoutName(DirectoryEntry entry) =>
         this with
         {
@@ -123,13 +123,13 @@ public sealed partial record DirectoryState
         };
 
     /// <summary>
-    /// The file of that name if it is still this one. It is not there if the journal has rejected the event that made
-    /// it, and then events about it change nothing.
+    /// Returns the named file if it still has this id, otherwise null. The file is missing if the journal rejected the
+    /// event that created it; later events about it then have no effect.
     /// </summary>
     private FileEntry? FindFile(string name, FileId id) =>
         Entries.Find(name) is FileEntry entry && entry.File.Id == id ? entry : null;
 
-    /// <summary>Another record for a file that is there.</summary>
+    /// <summary>Replaces the record of an existing file.</summary>
     private DirectoryState WithRecord(FileEntry old, FileRecord file)
     {
         var entry = old with { File = file };
@@ -141,7 +141,7 @@ public sealed partial record DirectoryState
         };
     }
 
-    /// <summary>A file that has the name already keeps its copies; those of another one wait to be deleted.</summary>
+    /// <summary>Stores a file under the name, queuing the replicas of a different old file for deletion.</summary>
     internal DirectoryState WithFile(string name, FileRecord file) =>
         Entries.Find(name) is FileEntry same && same.File.Id == file.Id
             ? WithRecord(same, file)
@@ -150,7 +150,7 @@ public sealed partial record DirectoryState
     internal DirectoryState WithRenamed(EntryRenamed x)
     {
         if (Entries.Find(x.From) is not { } entry)
-            return this; // as in FindFile
+            return this; // The journal rejected the event that created the entry; see FindFile.
         var cleared = WithoutFile(x.To, x.Leaves, x.Stamp.At);
         var renamed = entry is FileEntry file ? file with { File = file.File.ChangedAt(x.Stamp.At) } : entry;
         return cleared with { Entries = cleared.Entries.Remove(x.From).Set(renamed with { Name = x.To }) };
@@ -159,7 +159,7 @@ public sealed partial record DirectoryState
     internal DirectoryState WithExchanged(PosixProtocol.Exchanged x)
     {
         if (Entries.Find(x.One) is not { } one || Entries.Find(x.Other) is not { } other)
-            return this; // as in FindFile
+            return this; // The journal rejected the event that created an entry; see FindFile.
 
         return ModifiedAt(x.Stamp.At) with
         {
@@ -173,9 +173,9 @@ public sealed partial record DirectoryState
             };
     }
 
-    // replicas
+    // Replicas
 
-    /// <summary>One replica of a file comes, one goes, or both. What goes waits to be deleted.</summary>
+    /// <summary>Adds a replica to a file, removes one, or both. A removed replica is queued for deletion.</summary>
     internal DirectoryState WithReplicaMoved(string name, FileId file, FsId? added, FsId? removed)
     {
         if (FindFile(name, file) is not { } entry)
@@ -192,7 +192,7 @@ public sealed partial record DirectoryState
         return next.WithUnlinked(file, dropped);
     }
 
-    /// <summary>These replicas of a file wait to be deleted. A file that stays counts them in its record.</summary>
+    /// <summary>Queues replicas for deletion. If the file remains, the caller also counts them in its record.</summary>
     private DirectoryState WithUnlinked(FileId file, ImmutableArray<FsId> locations)
     {
         var unlinked = Unlinked;

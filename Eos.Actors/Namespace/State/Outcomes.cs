@@ -5,54 +5,51 @@ using Eos.Kernel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What became of operations whose client may ask again: kept until it is known that the client has the answer, or for
-/// <see cref="Keep"/> of event time.
-/// Part of the directory's state and of its snapshots. Refusals are not in it: they change nothing, so that a
-/// repetition may be judged again, as an operation that came a moment later.
+/// Remembers the results of operations that clients may retry, until the client is known to have the response or for
+/// <see cref="Keep"/> of event time. It is part of the directory's state and snapshots. Errors are not stored: a
+/// rejected operation changes nothing, so its retry can be evaluated as a new operation.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Outcomes
 {
-    /// <summary>
-    /// Unanswered operations that one client may have in one directory; more are refused with EAGAIN.
-    /// </summary>
+    /// <summary>The max number of unacknowledged operations per client and directory; more fail with EAGAIN.</summary>
     public const int MaxPerClient = 1024;
 
     /// <summary>
-    /// Operations of all clients together, about 300 bytes each. With more, the clients that have been silent for
-    /// longest are forgotten. There are so many only where each operation comes
-    /// from a client of its own, as from processes that make one change and end.
+    /// The max number of remembered operations of all clients, at about 300 bytes each. Beyond it, the clients that
+    /// have been idle longest are evicted. The limit is reached only if each operation has its own client, as with
+    /// processes that make one change and exit.
     /// </summary>
     public const int MaxRemembered = 4096;
 
-    /// <summary>After this time nobody repeats an operation any more.</summary>
+    /// <summary>The time after which clients no longer retry an operation.</summary>
     public static readonly TimeSpan Keep = TimeSpan.FromMinutes(10);
 
-    /// <summary>Events between two looks for clients that can be forgotten.</summary>
+    /// <summary>The number of events between two scans for clients to evict.</summary>
     public const int SweepEvery = 256;
 
     public static readonly Outcomes Empty = new();
 
     /// <summary>
-    /// Of one client: below <paramref name="Floor"/> all is answered; from there on what happened, by operation number.
+    /// One client's results by operation number. All below <paramref name="Floor"/> are acknowledged.
     /// </summary>
     public sealed record Client(ulong Floor, Instant Last, ImmutableSortedDictionary<ulong, Outcome> Results);
 
-    /// <summary>The answer to one operation, and when it happened.</summary>
+    /// <summary>The response to one operation, and the time of the operation.</summary>
     public sealed record Outcome(DirectoryProtocol.IReply Reply, Instant At);
 
     public ImmutableDictionary<Guid, Client> Clients { get; init; } = ImmutableDictionary<Guid, Client>.Empty;
 
-    /// <summary>Events since clients were last looked for that can be forgotten.</summary>
+    /// <summary>The number of events since the last scan for clients to evict.</summary>
     public int SinceSweep { get; init; }
 
-    /// <summary>The answer to an earlier try.</summary>
+    /// <summary>Returns the response to an earlier attempt of the operation, or null.</summary>
     public DirectoryProtocol.IReply? AnswerTo(OpId op) =>
         Clients.TryGetValue(op.Client, out var client) && client.Results.TryGetValue(op.Number, out var outcome)
             ? outcome.Reply
             : null;
 
-    /// <summary>The client has had this operation's answer: a late duplicate.</summary>
+    /// <summary>Checks whether the client already has the response, which makes the request a late duplicate.</summary>
     public bool IsAnswered(OpId op) => Clients.TryGetValue(op.Client, out var client) && op.Number < client.Floor;
 
     public bool IsFull(OpId op, ulong answeredBelow) =>
@@ -60,8 +57,8 @@ public sealed record Outcomes
         && client.Results.Count >= MaxPerClient
         && client.Results.Keys.Count(n => n >= answeredBelow) >= MaxPerClient;
 
-    /// <summary>Remembers one outcome and forgets what its client has been answered and what is too old.</summary>
-    /// <param name="reply">Null: repeating the operation is harmless.</param>
+    /// <summary>Records an outcome and drops the client's acknowledged and expired ones.</summary>
+    /// <param name="reply">The response, or null if repeating the operation is harmless.</param>
     public Outcomes With(DirectoryProtocol.Stamp stamp, DirectoryProtocol.IReply? reply)
     {
         var op = stamp.Op;
@@ -88,9 +85,9 @@ public sealed record Outcomes
     }
 
     /// <summary>
-    /// Something has happened that shows that the client has the answer to this operation. Of a client that does one
-    /// after the other, only the number is kept: a late duplicate is known by
-    /// it. Of others it is not known what else is under way below it.
+    /// Records that the client has the response to the operation. For a client that sends one operation at a time, only
+    /// the number is kept, to detect late duplicates. Other clients are left unchanged, because they may still have
+    /// earlier operations in flight.
     /// </summary>
     public Outcomes WithAnswered(OpId op)
     {
@@ -109,7 +106,7 @@ public sealed record Outcomes
         if (surplus <= 0)
             return left;
 
-        // first those of whom only a number is left
+        // Evict clients without stored results first.
         var order = left.OrderBy(c => c.Value.Results.IsEmpty ? 0 : 1).ThenBy(c => c.Value.Last).ThenBy(c => c.Key);
         var forgotten = new List<Guid>();
         foreach (var (id, client) in order)

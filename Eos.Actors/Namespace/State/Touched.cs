@@ -14,35 +14,35 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Touched
 {
-    /// <summary>Neither entries nor replicas.</summary>
+    /// <summary>The value for an event that changes neither entries nor replicas.</summary>
     public static readonly Touched Nothing = new();
 
-    /// <summary>The directory itself: whether it is a quota node, and whether it owes another a message.</summary>
+    /// <summary>The value for a change to the directory's quota node status or its pending outgoing messages.</summary>
     public static readonly Touched Self = new() { IsSelf = true };
 
-    /// <summary>Entries that come, go or change.</summary>
+    /// <summary>The names of the entries that are added, removed or changed.</summary>
     public ImmutableArray<string> Names { get; init; } = [];
 
-    /// <summary>Files without a name here whose replicas wait to be deleted, or no longer do.</summary>
+    /// <summary>The removed files whose pending replica deletions change.</summary>
     public ImmutableArray<FileId> Detached { get; init; } = [];
 
-    /// <summary>Renamings out of this directory whose rows lead to the target, from now on or no longer.</summary>
+    /// <summary>The outgoing moves whose index rows start or stop pointing to the target.</summary>
     public ImmutableArray<OpId> Moves { get; init; } = [];
 
-    /// <summary>Entries of the outbox that come, go or change.</summary>
+    /// <summary>The outbox entries that are added, removed or changed.</summary>
     internal ImmutableArray<ulong> Handovers { get; init; } = [];
 
     public bool IsSelf { get; init; }
 
-    /// <summary>Rows that go although the directory has nothing that they are about.</summary>
+    /// <summary>The orphaned index rows to delete, which refer to nothing in the directory.</summary>
     public ImmutableArray<IndexOp> Ghosts { get; init; } = [];
 
     public static Touched Entries(params ImmutableArray<string> names) => new() { Names = names };
 
-    /// <summary>A file, or the directory itself (empty), which has no rows that depend on mode and owner.</summary>
+    /// <summary>Lists a file, or nothing for the directory (empty name), whose rows ignore mode and owner.</summary>
     public static Touched FileOrSelf(string name) => name.Length == 0 ? Nothing : Entries(name);
 
-    /// <summary>An entry, and the version directory that is made for the file that it replaces.</summary>
+    /// <summary>Lists an entry and any version directory that is created for the file it replaces.</summary>
     public static Touched Entry(string name, Handover? leaves) =>
         leaves is { Begins: not null } ? Entries(name, HiddenNames.VersionsOf(name)) : Entries(name);
 }

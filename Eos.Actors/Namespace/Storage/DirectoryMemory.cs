@@ -5,7 +5,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Namespace;
 
-/// <summary>Settings of the memory of a node's directories: `eos.namespace.memory`.</summary>
+/// <summary>The memory limits for a node's directories, from <c>eos.namespace.memory</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemorySettings
 {
@@ -23,22 +23,22 @@ public sealed record MemorySettings
     public static MemorySettings From(Settings s) =>
         new(s.Real("share"), s.Bytes("min"), s.Duration("report-interval"));
 
-    /// <summary>Of the node's memory.</summary>
+    /// <summary>The fraction of the node's memory that directories may use.</summary>
     public double Share { get; }
 
-    /// <summary>However small the node is.</summary>
+    /// <summary>The minimum budget in bytes, regardless of the node's memory.</summary>
     public long Least { get; }
 
-    /// <summary>At most so often a directory says what it uses.</summary>
+    /// <summary>The minimum time between two memory reports of a directory.</summary>
     public TimeSpan ReportInterval { get; }
 
-    /// <summary>Bytes that the directories of a node with so much memory may use.</summary>
+    /// <summary>Returns the directories' budget on a node with the given memory, in bytes.</summary>
     public long BudgetOf(long memory) => Math.Max(Least, (long)(Share * memory));
 }
 
 /// <summary>
-/// Keeps the directories of one node within their memory: each says now and then what it uses, and when all together
-/// use too much, those that were not used for longest are sent to sleep. Nothing that is under way in them is lost.
+/// Keeps a node's directories within their memory budget. Each directory reports its usage periodically. When the total
+/// is too high, the least recently used ones are unloaded, without losing work in progress.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DirectoryMemory : ReceiveActor
@@ -66,16 +66,16 @@ public sealed class DirectoryMemory : ReceiveActor
 
     private readonly record struct Share(long Bytes, long LastTurn);
 
-    /// <summary>A directory uses about so many bytes, and was used now.</summary>
+    /// <summary>Reports that a directory was just used, and its approximate size in bytes.</summary>
     public sealed record Uses(long Bytes) : INoSerializationVerificationNeeded;
 
-    /// <summary>To a directory: go to sleep.</summary>
+    /// <summary>Asks a directory to unload itself.</summary>
     public sealed record Sleep : INoSerializationVerificationNeeded;
 
-    /// <summary>Answered <see cref="MemorySeen"/>.</summary>
+    /// <summary>Requests the memory statistics; the reply is <see cref="MemorySeen"/>.</summary>
     public sealed record LookAtMemory : INoSerializationVerificationNeeded;
 
-    /// <param name="Slept">Directories sent to sleep since the node started.</param>
+    /// <param name="Slept">The number of directories unloaded since the node started.</param>
     public sealed record MemorySeen(long Budget, long Bytes, int Awake, long Slept)
         : INoSerializationVerificationNeeded;
 

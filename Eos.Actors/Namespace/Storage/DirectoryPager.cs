@@ -7,36 +7,35 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Which pages of one directory are in memory. Decisions and folds are pure, so they are simply tried: one that touches
-/// a page that is away has this read it, and is tried again when <see cref="Read"/> comes. Belongs to the directory's
-/// actor, which is told what was read.
+/// Manages which pages of a directory are in memory, on behalf of its actor. Deciding commands and applying events are
+/// pure, so work that touches an unloaded page starts a read and is retried when the actor receives <see cref="Read"/>.
 /// </summary>
 internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self, long maxClean)
 {
-    /// <summary>Pages that are read for messages that wait, ahead of their turn.</summary>
+    /// <summary>The max number of pages being prefetched for queued messages.</summary>
     private const int MaxAhead = 64;
 
-    /// <summary>Pages that are in memory at a time while all are read for their numbers.</summary>
+    /// <summary>The max number of pages in memory at a time while the id table is built.</summary>
     private const int MaxCounted = 16;
 
     private readonly HashSet<EntryPage> _coming = [];
     private readonly Queue<EntryPage> _clean = [];
     private long _cleanWeight;
 
-    /// <summary>These pages were read.</summary>
+    /// <summary>Delivers pages that were read from the store.</summary>
     internal sealed record Read(ImmutableArray<EntryPage> Pages, ImmutableArray<PageRow> Rows)
         : INoSerializationVerificationNeeded;
 
-    /// <summary>Which entry has which number, as it was when that was asked for.</summary>
+    /// <summary>Delivers the table of entry ids, as of the time it was requested.</summary>
     internal sealed record NumbersRead(EntryNumbers.Tables Tables) : INoSerializationVerificationNeeded;
 
-    /// <summary>Not all pages could be read for it: whoever wanted to know asks again.</summary>
+    /// <summary>Reports that the id table could not be built; the callers retry.</summary>
     internal sealed record NumbersNotRead(Exception Cause) : INoSerializationVerificationNeeded;
 
-    /// <summary>The store has not given what it must have: the directory can't go on.</summary>
+    /// <summary>Reports that a required page could not be read, so the directory cannot continue.</summary>
     internal sealed record Failed(Exception Cause) : INoSerializationVerificationNeeded;
 
-    /// <summary>Whether the work could be done; if not, what it needs is under way.</summary>
+    /// <summary>Runs the work. If it needs unloaded pages, starts reading them and returns false.</summary>
     public bool Try<T>(Func<T> work, [MaybeNullWhen(false)] out T result)
     {
         try
@@ -52,7 +51,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         }
     }
 
-    /// <summary>Begins to read what the work will need when its turn comes.</summary>
+    /// <summary>Prefetches the pages that queued work will need.</summary>
     public void Foresee<T>(Func<T> work)
     {
         if (_coming.Count >= MaxAhead)
@@ -67,11 +66,11 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         }
         catch (NumbersAwayException)
         {
-            // found out again when its turn comes
+            // The work throws this again, and it is handled, when the message is processed.
         }
     }
 
-    /// <summary>Begins to read these pages, if they are away.</summary>
+    /// <summary>Starts reading the pages that are not in memory.</summary>
     public void Fetch(IEnumerable<EntryPage> pages)
     {
         ImmutableArray<EntryPage> wanted = [.. pages.Where(p => !p.IsHere && _coming.Add(p))];
@@ -82,7 +81,6 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
             .PipeTo(self, ActorRefs.NoSender, rows => new Read(wanted, rows), cause => new Failed(cause));
     }
 
-    /// <summary>Takes what was read into memory.</summary>
     public void AddToMemory(Read read)
     {
         foreach (var (page, row) in read.Pages.Zip(read.Rows))
@@ -95,7 +93,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         }
     }
 
-    /// <summary>The page is stored, so its records may leave memory.</summary>
+    /// <summary>Marks a page as stored, so that it may be evicted from memory.</summary>
     public void IsClean(EntryPage page)
     {
         _clean.Enqueue(page);
@@ -103,8 +101,8 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
     }
 
     /// <summary>
-    /// Reads all pages once, beside the turns of the directory, and keeps none. Those that are stored must stay in the
-    /// store until it has answered <see cref="NumbersRead"/> or <see cref="NumbersNotRead"/>.
+    /// Builds the id table in the background by reading every page once, without caching. Stored pages must not be
+    /// deleted until the actor receives <see cref="NumbersRead"/> or <see cref="NumbersNotRead"/>.
     /// </summary>
     public void ReadNumbers(EntryPages entries)
     {
@@ -116,7 +114,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
             .PipeTo(self, ActorRefs.NoSender, tables => new NumbersRead(tables), cause => new NumbersNotRead(cause));
     }
 
-    /// <summary>A message has had its turn: stored pages that were not used for a while leave memory.</summary>
+    /// <summary>Evicts stored pages that were not used recently. Called after each message.</summary>
     public void TurnEnded()
     {
         for (var looked = 2 * _clean.Count; _cleanWeight > maxClean && looked > 0; looked--)
@@ -137,7 +135,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         ImmutableArray<(EntryPage Page, ImmutableArray<byte[]> Held)> pages
     )
     {
-        // what is in memory is read outside of the turn too
+        // Yield, so that pages in memory are also decoded off the actor's thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var numbers = new EntryNumbers.Builder();
         foreach (var some in pages.Chunk(MaxCounted))

@@ -25,22 +25,22 @@ internal sealed class DirectorySnapshots(
     ulong firstKey
 )
 {
-    /// <summary>Pages of no more than this together are stored in the manifest.</summary>
+    /// <summary>The max total size of pages that are stored inline in the manifest, in bytes.</summary>
     private const long MaxInManifest = 32 << 10;
 
     /// <summary>
-    /// A snapshot waits until it has so many events for each page that it writes, and one for each that its manifest
-    /// names, as long as that is not too many events.
+    /// A snapshot is delayed until there are this many events per page to write, and one per page that the manifest
+    /// lists, but at most this many times the normal interval.
     /// </summary>
     private const int EventsPerPage = 8;
 
-    /// <summary>Fewer events take less room than the snapshot that would replace them.</summary>
+    /// <summary>The minimum number of events for a snapshot when idle; fewer are smaller than the snapshot.</summary>
     private const int LeastEventsAtRest = 4;
 
-    /// <summary>A manifest has a row for each sub-directory; so many count as a page that it names.</summary>
+    /// <summary>The number of subdirectory rows in a manifest that count as one listed page.</summary>
     private const int ChildrenPerPage = 16;
 
-    /// <summary>Pages that are encoded before the first of them are stored.</summary>
+    /// <summary>The number of pages that are encoded and stored in one batch.</summary>
     private const int PagesAtOnce = 64;
 
     private static readonly Kept None = new(0, [], []);
@@ -60,46 +60,45 @@ internal sealed class DirectorySnapshots(
     private bool _isResting;
     private bool _hasOlder;
 
-    /// <summary>What a stored manifest names, and what the one before it named that it does not.</summary>
+    /// <summary>The pages that a stored manifest lists, and those that only its predecessor listed.</summary>
     private sealed record Kept(long SequenceNr, ImmutableHashSet<ulong> Pages, ImmutableArray<ulong> Replaced);
 
-    /// <summary>These pages are stored.</summary>
+    /// <summary>Reports that the new pages of a snapshot are stored.</summary>
     internal sealed record PagesStored(ImmutableArray<(EntryPage Page, ulong Key)> Pages, long SequenceNr)
         : INoSerializationVerificationNeeded;
 
-    /// <summary>The pages of a snapshot could not be stored; there will be another.</summary>
+    /// <summary>Reports that a snapshot's pages could not be stored; a later snapshot retries.</summary>
     internal sealed record NotStored(Exception Cause) : INoSerializationVerificationNeeded;
 
-    /// <summary>All pages that the store has.</summary>
+    /// <summary>Lists all of the directory's pages in the store.</summary>
     internal sealed record Listed(ImmutableArray<ulong> Keys) : INoSerializationVerificationNeeded;
 
-    /// <summary>Pages that nobody needs were deleted, or stay a little longer.</summary>
+    /// <summary>Reports that unused pages were deleted or, with a cause, that they remain for now.</summary>
     internal sealed record Dropped(Exception? Cause) : INoSerializationVerificationNeeded;
 
-    /// <summary>There may be something that <see cref="Rest"/> would take away.</summary>
+    /// <summary>Whether <see cref="Rest"/> may find events or snapshots to delete.</summary>
     public bool IsUntidy => _since >= LeastEventsAtRest || _hasOlder;
 
-    /// <summary>A snapshot is being written.</summary>
     public bool IsSaving => _saving is not null;
 
-    /// <summary>The directory woke with that snapshot.</summary>
+    /// <summary>Records the snapshot from which the directory was recovered.</summary>
     public void Restored(DirectoryState state, long sequenceNr) =>
         _last = new Kept(sequenceNr, KeysOf(state), state.ReplacedPages);
 
-    /// <summary>An event behind that snapshot was replayed.</summary>
+    /// <summary>Counts an event that was replayed after the snapshot.</summary>
     public void Replayed() => _since++;
 
-    /// <summary>Let the next turn take a snapshot, if there were events since the last one.</summary>
+    /// <summary>Requests a snapshot with the next message, if there were events since the last one.</summary>
     public void Hurry() => _isHurried = true;
 
-    /// <summary>The same if the events are many beside the manifest that would be written.</summary>
+    /// <summary>Starts idle cleanup, with a snapshot if there are many events for the manifest's size.</summary>
     public void Rest(DirectoryState state)
     {
         _isResting = true;
         _isHurried |= _since >= Math.Max(LeastEventsAtRest, Named(state) / EventsPerPage);
     }
 
-    /// <summary>Events were stored, and then the state was that: takes a snapshot if it is time.</summary>
+    /// <summary>Counts newly stored events, and starts a snapshot of the resulting state if one is due.</summary>
     public void Stored(int events, DirectoryState after, long sequenceNr)
     {
         _since += events;
@@ -128,7 +127,7 @@ internal sealed class DirectorySnapshots(
             .PipeTo(self, ActorRefs.NoSender, () => new PagesStored(pages, sequenceNr), cause => new NotStored(cause));
     }
 
-    /// <summary>Now the manifest can name them.</summary>
+    /// <summary>Saves the manifest once its pages are stored.</summary>
     public void SaveManifest(PagesStored stored)
     {
         foreach (var (page, key) in stored.Pages)
@@ -141,8 +140,8 @@ internal sealed class DirectorySnapshots(
     public void Failed() => _saving = null;
 
     /// <summary>
-    /// The snapshot is there. Up to which number events are not needed any more, and the manifests before it; 0: all
-    /// are.
+    /// Records a saved snapshot. Returns the sequence number up to which events and older manifests can be deleted, or
+    /// 0 if all are needed.
     /// </summary>
     public long Saved(long sequenceNr)
     {
@@ -156,7 +155,7 @@ internal sealed class DirectorySnapshots(
         return _isResting ? Rested() : _before.SequenceNr;
     }
 
-    /// <summary>As <see cref="Saved"/>, after the turn of <see cref="Rest"/>: only the last snapshot stays.</summary>
+    /// <summary>Like <see cref="Saved"/>, but ends the idle cleanup and keeps only the last snapshot.</summary>
     public long Rested()
     {
         if (IsSaving)
@@ -172,15 +171,15 @@ internal sealed class DirectorySnapshots(
     }
 
     /// <summary>
-    /// Somebody reads all pages of now, which take longer than some snapshots: none is deleted until
-    /// <see cref="DropPagesAgain"/>.
+    /// Suspends page deletion until <see cref="DropPagesAgain"/>, because a scan of all current pages can outlast
+    /// several snapshots.
     /// </summary>
     public void KeepPages() => _keepsPages = true;
 
-    /// <summary>What was kept goes with the next snapshot.</summary>
+    /// <summary>Resumes page deletion, starting with the next snapshot.</summary>
     public void DropPagesAgain() => _keepsPages = false;
 
-    /// <summary>Older manifests are gone, and with them the need of what only they named.</summary>
+    /// <summary>Deletes the pages that only the deleted manifests listed.</summary>
     public void ManifestsDeleted()
     {
         if (_keepsPages)
@@ -193,12 +192,12 @@ internal sealed class DirectorySnapshots(
         store.ListAsync(id).PipeTo(self, ActorRefs.NoSender, keys => new Listed(keys), cause => new Dropped(cause));
     }
 
-    /// <summary>What earlier activations left and no manifest names goes.</summary>
+    /// <summary>Deletes pages that earlier activations left behind and no manifest lists.</summary>
     public void DropUnnamed(Listed listed)
     {
         if (_keepsPages)
         {
-            _isSwept = false; // with the next snapshot
+            _isSwept = false; // Retry after the next snapshot.
             return;
         }
         Drop([.. listed.Keys.Where(key => !IsOwn(key) && !IsNamed(key))]);
@@ -207,9 +206,7 @@ internal sealed class DirectorySnapshots(
         bool IsNamed(ulong key) => _last.Pages.Contains(key) || _before.Pages.Contains(key);
     }
 
-    /// <summary>
-    /// Some at a time: a snapshot may have thousands, and the directory has other things to do than to encode them.
-    /// </summary>
+    /// <summary>Stores pages in batches, so that encoding thousands of them does not block the directory.</summary>
     private async Task StoreAsync(ImmutableArray<(EntryPage Page, ulong Key)> pages)
     {
         foreach (var some in pages.Chunk(PagesAtOnce))
@@ -224,7 +221,7 @@ internal sealed class DirectorySnapshots(
         return Math.Clamp(Math.Max(EventsPerPage * changed, Named(state)), _every, EventsPerPage * _every);
     }
 
-    /// <summary>The size of a manifest, in pages that it names.</summary>
+    /// <summary>Returns the size of the state's manifest, measured in listed pages.</summary>
     private static int Named(DirectoryState state) => state.Pages.Count() + (state.Totals.Rows.Count / ChildrenPerPage);
 
     private void Drop(ImmutableArray<ulong> keys)

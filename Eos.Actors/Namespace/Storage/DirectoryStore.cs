@@ -9,7 +9,7 @@ using static Eos.Namespace.EntryShapes;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of what is stored for ever: events, and the snapshot of a directory's whole state.</summary>
+/// <summary>Defines the persistent format of directory events and snapshots.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryStore
 {

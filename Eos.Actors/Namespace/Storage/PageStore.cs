@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Namespace;
 
-/// <summary>The bytes of pages: by themselves, and in the manifest that a snapshot is.</summary>
+/// <summary>Defines the stored format of pages, both on their own and inside a snapshot's manifest.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PageStore
 {
@@ -25,8 +25,7 @@ public static class PageStore
     );
 
     /// <summary>
-    /// In a manifest: the records themselves (1), or under which key they are stored (2) and what is known of them (3
-    /// to 7).
+    /// The codec for a page in a manifest: either its records (field 1), or its storage key (2) and header (3 to 7).
     /// </summary>
     public static readonly Shape<EntryPage> Page = new(
         "page",
@@ -61,7 +60,7 @@ public static class PageStore
         }
     );
 
-    /// <summary>A page's records as one piece.</summary>
+    /// <summary>Encodes a page's records into one buffer.</summary>
     public static ReadOnlyMemory<byte> Encode(EntryPage page) => Records.Encode(page.Held);
 
     public static ImmutableArray<byte[]> Decode(ReadOnlyMemory<byte> bytes) => Records.Decode(bytes);

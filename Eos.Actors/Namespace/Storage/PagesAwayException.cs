@@ -4,8 +4,8 @@ using System.ComponentModel;
 namespace Eos.Namespace;
 
 /// <summary>
-/// A decision or a fold touched pages that are not in memory. Both are pure: whoever asked reads the pages, and asks
-/// again. No error, and never seen outside the directory's actor.
+/// Signals that deciding a command or applying an event touched pages that are not in memory. Both are pure, so the
+/// caller loads the pages and retries. This is not an error, and never leaves the directory's actor.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
@@ -16,8 +16,8 @@ public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
 }
 
 /// <summary>
-/// A decision looked for entries by number that may be in many pages, or must know what all entries come to. Whoever
-/// asked has all pages read once (<see cref="EntryNumbers"/>), and asks again.
+/// Signals that a decision needs to find entries by id across many pages, or needs the totals of all entries. The
+/// caller builds <see cref="EntryNumbers"/> from all pages and retries.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumbersAwayException() : Exception("which entry has which number is not in memory");

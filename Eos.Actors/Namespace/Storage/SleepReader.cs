@@ -10,26 +10,26 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Where sleeping directories are stored.</summary>
-/// <param name="Patience">One that is not read by then is not known.</param>
+/// <summary>The stores from which unloaded directories are read.</summary>
+/// <param name="Patience">The read timeout, after which the response is <c>Unknown</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SleepStores(IActorRef Snapshots, IEventReader Events, IPageStore Pages, TimeSpan Patience);
 
 /// <summary>
-/// Reads directories of one shard that sleep: an entity of that shard beside them, so that it lives where they live.
-/// One that is awake is asked itself. What is read of the others is manifest, events behind it, and the pages that the
-/// question touches: all that was stored, and nobody was told more.
+/// Answers queries for the unloaded directories of one shard, and forwards those for loaded ones. It is an entity of
+/// that shard, so it runs on the same node. It reads the manifest, later events and the pages that the query needs,
+/// which covers every acknowledged change.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SleepReader : ReceiveActor
 {
-    /// <summary>Begins the entity id; the shard follows.</summary>
+    /// <summary>The prefix of the entity id, followed by the shard number.</summary>
     public const char Mark = '~';
 
-    /// <summary>Directories of the shard that are read at a time; others wait.</summary>
+    /// <summary>The max number of directories that are read concurrently.</summary>
     private const int MaxConcurrent = 8;
 
-    /// <summary>How often one that changes while it is read is read again.</summary>
+    /// <summary>The max number of attempts to read a directory that keeps changing.</summary>
     private const int MaxTries = 5;
 
     private readonly DirectoryParts _parts;
@@ -54,7 +54,7 @@ public sealed class SleepReader : ReceiveActor
         {
             _reading--;
             if (said.Reply is Unknown)
-                // something is coming: awake it finds out what became of it
+                // A change may be in progress. Load the directory, so that it resolves the outcome.
                 _parts.Directories().Tell(said.Question.Waking, ActorRefs.NoSender);
             said.Asker.Tell(_parts.Holds() ? said.Reply : new Unknown(said.Question.Directory, said.Question.Op));
             ReadWaiting();
@@ -65,7 +65,7 @@ public sealed class SleepReader : ReceiveActor
             ReadWaiting();
             if (failed.Cause.GetBaseException() is NumbersAwayException)
             {
-                // only a directory that is awake builds the table of its numbers
+                // Only a loaded directory builds the table of its entry ids.
                 _parts.Directories().Tell(failed.Question.Waking, failed.Asker);
                 return;
             }
@@ -127,7 +127,7 @@ public sealed class SleepReader : ReceiveActor
         return new Unknown(question.Directory, question.Op);
     }
 
-    /// <summary>The state after these events; null when the directory has changed meanwhile.</summary>
+    /// <summary>Applies the events, or returns null if the directory has changed in the meantime.</summary>
     private async Task<DirectoryState?> ReplayAsync(string id, DirectoryState state, IEnumerable<object> events)
     {
         foreach (var e in events)
@@ -155,8 +155,8 @@ public sealed class SleepReader : ReceiveActor
     }
 
     /// <summary>
-    /// The outcome of the work, with the pages that it touches read for it; null when one is gone, because the
-    /// directory has woken and changed.
+    /// Runs the work, reading the pages that it needs. Returns null if a page is missing because the directory was
+    /// loaded and changed.
     /// </summary>
     private async Task<T?> TryAsync<T>(string id, Func<T> work)
         where T : class

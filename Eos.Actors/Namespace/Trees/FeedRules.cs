@@ -5,14 +5,14 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What a decision has changed for users: the difference between the names that its events touch, before and after
-/// it. As in the audit log, unfinished uploads say nothing. Nor do versions, replicas, locks and totals.
+/// Derives change feed rows by comparing the entries that a decision touches, before and after. As in the audit log,
+/// unfinished uploads produce no rows; nor do versions, replicas, locks and totals.
 /// </summary>
 internal static class FeedRules
 {
     public static List<FeedRow> Changes(DirectoryState before, Decision decision, DirectoryState after, Instant now)
     {
-        // An exchange that has taken an entry away may still be aborted.
+        // An exchange that has removed an entry may still be aborted.
         if (
             before.Self is not { } self
             || after.Self is not { Tree.Value: > 0 } changed
@@ -143,7 +143,7 @@ internal static class FeedRules
         }
     }
 
-    /// <summary>An S3 request changes one key, so a delete marker or a deleted version belongs to its row.</summary>
+    /// <summary>Adds a delete marker or a deleted version to the row; an S3 request changes only one key.</summary>
     private static FeedRow WithHistory(FeedRow row, DirectoryState before, Decision decision)
     {
         if (
@@ -168,13 +168,13 @@ internal static class FeedRules
     private static bool HasTaken((string Name, DirectoryEntry? Old, DirectoryEntry? New) other, DirectoryEntry entry) =>
         other.New is { } taken && IsSame(taken, entry) && !(other.Old is { } had && IsSame(had, entry));
 
-    /// <summary>A hard link is its file, if that lies in the same directory.</summary>
+    /// <summary>Returns the named entry, resolving a hard link if its target is in the same directory.</summary>
     private static DirectoryEntry? Show(DirectoryState s, string name) =>
         s.Entries.Find(name) is var entry && entry is FileEntry { File: { IsHardLink: true } link }
             ? s.Entries.Find(link.Link) ?? entry
             : entry;
 
-    /// <summary>A link to a file elsewhere stays the same when the file comes here, or goes.</summary>
+    /// <summary>Checks whether two entries are the same object, wherever a hard link's target is.</summary>
     private static bool IsSame(DirectoryEntry one, DirectoryEntry other) =>
         (one, other) switch
         {
@@ -187,7 +187,7 @@ internal static class FeedRules
 
     private static string HiddenNameOf(FileRecord file) => file.IsHardLink ? file.Link : HiddenNames.SharedOf(file);
 
-    /// <returns>Null: users see no difference. A directory has rows of its own.</returns>
+    /// <summary>Returns the kind of change, or null if users see none. Directories write their own rows.</summary>
     private static ChangeKind? Compare(DirectoryEntry old, DirectoryEntry entry)
     {
         if (

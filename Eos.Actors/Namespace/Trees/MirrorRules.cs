@@ -4,7 +4,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>How an entry gets exactly the properties that its original has at the other site.</summary>
+/// <summary>Gives a mirrored entry exactly the properties of its original at the other site.</summary>
 internal static class MirrorRules
 {
     public static Decision Copy(DirectoryState s, TreeProtocol.CopyEntry c, Facts facts)

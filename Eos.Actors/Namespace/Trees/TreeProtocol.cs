@@ -7,14 +7,12 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>What directories do for trees and mirrors.</summary>
+/// <summary>The directory commands and events for tracked trees and mirrors.</summary>
 internal static class TreeProtocol
 {
-    /// <summary>
-    /// From now on the directory's changes go to this feed, and so do those of its new sub-directories.
-    /// </summary>
-    /// <param name="Tree">0: to none.</param>
-    /// <param name="IsArrival">The feed is being read, and its readers must list the directory.</param>
+    /// <summary>Directs the changes of the directory and its new subdirectories to a tree's change feed.</summary>
+    /// <param name="Tree">The tree, or 0 for none.</param>
+    /// <param name="IsArrival">Whether the feed already has readers, which must then list the directory.</param>
     public sealed record MarkTree(DirectoryId Directory, Call Call, DirectoryId Tree, bool IsArrival) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -23,10 +21,8 @@ internal static class TreeProtocol
                 : Decision.Accept(new TreeMarked(this.StampAt(facts), Tree, IsArrival), this.Done());
     }
 
-    /// <summary>
-    /// Gives an entry the properties of its original. A file without bytes is created if the name is free.
-    /// </summary>
-    /// <param name="Original">With an empty name: of the directory itself.</param>
+    /// <summary>Gives an entry the properties of its original. An empty file is created if the name is free.</summary>
+    /// <param name="Original">The original entry; an empty name means the directory itself.</param>
     public sealed record CopyEntry(
         DirectoryId Directory,
         Call Call,

@@ -10,20 +10,20 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// What a directory in a tree stores beside its events, and what it refuses while the tree is read-only.
+/// Produces the feed rows of a directory in a tracked tree, and rejects changes while the tree is read-only.
 /// </summary>
 internal static class TreeRules
 {
-    /// <summary>The application of root as which a mirror changes its tree.</summary>
+    /// <summary>The application name that a mirror uses, as root, to change its tree.</summary>
     public const string MirrorApp = "eos-mirror";
 
     public static bool IsMirror(Caller caller) => caller is { IsRoot: true, App: MirrorApp };
 
-    /// <summary>The tree of a new directory. Those with versions or parts of uploads lie in none.</summary>
+    /// <summary>Returns the tree of a new directory. Directories for versions or upload parts belong to none.</summary>
     public static DirectoryId Inherited(DirectoryRecord parent, string name) =>
         EntryRoles.OfName(name).HasKey() ? parent.Tree : default;
 
-    /// <summary>The rows that travel with the last event of a decision.</summary>
+    /// <summary>Returns the feed rows that are stored with the last event of a decision.</summary>
     public static ImmutableArray<IndexOp> RowsFor(
         DirectoryState before,
         object message,
@@ -54,7 +54,7 @@ internal static class TreeRules
         ];
     }
 
-    /// <summary>The row is of a directory that may have no place in the tree any more.</summary>
+    /// <summary>Checks whether the row is about a directory that may have left the tree.</summary>
     public static bool HasLeft(FeedRow row) =>
         row.IsDirectory
         && (
@@ -62,7 +62,7 @@ internal static class TreeRules
             || (row.Kind == ChangeKind.Renamed && row.From?.Directory != row.At.Directory)
         );
 
-    /// <summary>The decision, or its refusal if it would change a tree that its author may not change.</summary>
+    /// <summary>Returns the decision, or an error if it would change a tree that is read-only for its author.</summary>
     public static Decision Guard(
         DirectoryState s,
         object message,
@@ -107,7 +107,7 @@ internal static class TreeRules
         };
     }
 
-    /// <returns>0: the message completes a change that was allowed, or is none of a user.</returns>
+    /// <summary>Returns the change's author, or 0 if the message is internal or completes an allowed change.</summary>
     private static long AuthorOf(DirectoryState s, object message, Decision decision) =>
         message switch
         {

@@ -5,20 +5,20 @@ using Eos.Instance;
 
 namespace Eos.Operations;
 
-/// <summary>Where callers are sent. <paramref name="Delay"/>: what they wait first.</summary>
+/// <summary>The target of a redirect. Callers wait for <paramref name="Delay"/> before they follow it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AccessRedirect(string Host, int Port, TimeSpan Delay);
 
 /// <summary>
-/// Who is let in, and how fast: the section `access` of the configuration. Rows there: `ban:user:7`, `allow:host:…`,
-/// `redirect:*`, `stall:w:*`, `limit:rate:user:*:Stat`, `stallhosts:stall:…`.
+/// The access rules and rate limits in the configuration's <c>access</c> section. Example keys: <c>ban:user:7</c>,
+/// <c>allow:host:…</c>, <c>redirect:*</c>, <c>stall:w:*</c>, <c>limit:rate:user:*:Stat</c>, <c>stallhosts:stall:…</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AccessBook
 {
     public const string Section = "access";
 
-    /// <summary>What can be banned and allowed, in the order of listings.</summary>
+    /// <summary>The kinds of subject that can be banned or allowed, in listing order.</summary>
     public static readonly string[] Kinds = ["user", "group", "host", "domain", "token"];
 
     public static readonly AccessBook Empty = new();
@@ -26,21 +26,21 @@ public sealed record AccessBook
     public ImmutableSortedSet<(string Kind, string Name)> Banned { get; init; } = [];
     public ImmutableSortedSet<(string Kind, string Name)> Allowed { get; init; } = [];
 
-    /// <summary>By `*`, `r:*`, `w:*` and names of errnos.</summary>
+    /// <summary>The redirect rules, keyed by <c>*</c>, <c>r:*</c>, <c>w:*</c> or an errno name.</summary>
     public ImmutableSortedDictionary<string, AccessRedirect> Redirects { get; init; } =
         ImmutableSortedDictionary.Create<string, AccessRedirect>(StringComparer.Ordinal);
 
     public ImmutableSortedDictionary<string, TimeSpan> Stalls { get; init; } =
         ImmutableSortedDictionary.Create<string, TimeSpan>(StringComparer.Ordinal);
 
-    /// <summary>By `threads:…` and `rate:user|group:name:counter`.</summary>
+    /// <summary>The limits, keyed by <c>threads:…</c> or <c>rate:user|group:name:counter</c>.</summary>
     public ImmutableSortedDictionary<string, ulong> Limits { get; init; } =
         ImmutableSortedDictionary.Create<string, ulong>(StringComparer.Ordinal);
 
-    /// <summary>If there are any, only these are stalled.</summary>
+    /// <summary>The only hosts that are stalled, unless the set is empty.</summary>
     public ImmutableSortedSet<string> StallHosts { get; init; } = [];
 
-    /// <summary>These are never stalled.</summary>
+    /// <summary>The hosts that are never stalled.</summary>
     public ImmutableSortedSet<string> NoStallHosts { get; init; } = [];
 
     public bool IsEmpty => Banned.IsEmpty && Allowed.IsEmpty && Redirects.IsEmpty && Stalls.IsEmpty && Limits.IsEmpty;
@@ -48,7 +48,7 @@ public sealed record AccessBook
     /// <summary>Whether requests have to be counted.</summary>
     public bool HasLimits => !Limits.IsEmpty;
 
-    /// <summary>Whether the name of a caller's machine can matter.</summary>
+    /// <summary>Whether any rule depends on the caller's host name.</summary>
     internal bool NamesHosts =>
         !IsEmpty
         && (
@@ -57,7 +57,7 @@ public sealed record AccessBook
             || Banned.Concat(Allowed).Any(row => row.Kind is "host" or "domain")
         );
 
-    /// <summary>How many requests of a user may run at once; null: no rule says.</summary>
+    /// <summary>Returns the max number of concurrent requests of a user, or null if no rule applies.</summary>
     public ulong? ThreadsOf(string name, uint uid)
     {
         foreach (
@@ -76,7 +76,7 @@ public sealed record AccessBook
         return book;
     }
 
-    /// <summary>`host[:port[:ms]]`; null: it is none.</summary>
+    /// <summary>Parses <c>host[:port[:ms]]</c>. Returns null if the text is invalid.</summary>
     public static AccessRedirect? ParseRedirect(string text)
     {
         const int defaultPort = 1094;

@@ -5,25 +5,25 @@ using Eos.Kernel;
 
 namespace Eos.Operations;
 
-/// <summary>What becomes of a request before it is looked at.</summary>
+/// <summary>The result of the access check for a request that is not admitted.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record AccessVerdict
 {
-    /// <summary>The caller waits and asks again.</summary>
-    /// <param name="Why">None, or why waiting is of no use.</param>
+    /// <summary>The caller must wait and retry.</summary>
+    /// <param name="Why">The error if waiting will not help, otherwise <c>None</c>.</param>
     public sealed record Stall(TimeSpan Pause, string Text, Errno Why = Errno.None) : AccessVerdict;
 
     public sealed record No(Refusal Why) : AccessVerdict;
 
-    /// <summary>The caller is to ask elsewhere.</summary>
+    /// <summary>The caller is redirected to another server.</summary>
     public sealed record Away(AccessRedirect To) : AccessVerdict;
 }
 
-/// <summary>One request, as far as access depends on it.</summary>
-/// <param name="Running">Requests of this user that run now.</param>
-/// <param name="RunningAll">Of all users.</param>
-/// <param name="Rates">Requests a second of this command, lately: of the user, of the group.</param>
-/// <param name="Chance">0 to 1: those that are stalled do not come back all at once.</param>
+/// <summary>The properties of a request that the access check uses.</summary>
+/// <param name="Running">The number of running requests of this user.</param>
+/// <param name="RunningAll">The number of running requests of all users.</param>
+/// <param name="Rates">The recent requests per second of this command, for the user and for the group.</param>
+/// <param name="Chance">A random number from 0 to 1 that spreads out the retries of stalled callers.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AccessQuestion(
     VirtualIdentity Who,
@@ -36,24 +36,23 @@ public readonly record struct AccessQuestion(
     double Chance
 )
 {
-    /// <summary>The confirmed name of the caller's address; null: it has none.</summary>
+    /// <summary>The verified host name of the caller's address, or null if it has none.</summary>
     internal string? HostName { get; init; }
 }
 
 /// <summary>
-/// Whether a request is let in, in EOS's order: whether the caller is among those who are allowed, if anybody is; too
-/// many at once; banned; stalled altogether, for reading, for writing; too fast; then redirected. Users up to 3 are
-/// never held up, unless they come by a token.
+/// Decides whether a request is admitted. The checks run in EOS's order: allow lists, concurrency limits, bans, stalls
+/// (all, read, write), rate limits, redirects. Users with a uid up to 3 are exempt unless they use a token.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessJudge
 {
     private const uint LastExempt = 3;
 
-    /// <summary>Among the domains that are allowed: they are one list with users, groups and hosts.</summary>
+    /// <summary>The allowed domain that merges the domain list with that of users, groups and hosts.</summary>
     private const string OneList = "-";
 
-    /// <summary>So much above its limit a user is stalled, and before that slowed down.</summary>
+    /// <summary>The multiple of a rate limit above which a caller is stalled instead of slowed down.</summary>
     private const double CutOff = 1.33;
 
     private static readonly TimeSpan BanPause = TimeSpan.FromSeconds(300);
@@ -61,7 +60,7 @@ public static class AccessJudge
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan Spread = TimeSpan.FromSeconds(5);
 
-    /// <summary>Null: it is let in.</summary>
+    /// <summary>Returns null if the request is admitted.</summary>
     public static AccessVerdict? Judge(AccessBook book, AccessQuestion q)
     {
         if (book.IsEmpty)
@@ -72,7 +71,7 @@ public static class AccessJudge
         return ofPrincipal ?? (IsExempt(q.Who) ? null : Unlisted(book, q) ?? Held(book, q) ?? Sent(book, q));
     }
 
-    /// <summary>Where a refused read is to be asked again, for errnos that have a rule.</summary>
+    /// <summary>Returns the redirect for a read that failed with this errno, or null if no rule applies.</summary>
     public static AccessRedirect? After(AccessBook book, VirtualIdentity who, Errno why) =>
         IsExempt(who)
             ? null
@@ -142,9 +141,9 @@ public static class AccessJudge
             : null;
 
     /// <summary>
-    /// Three lists, each of which counts if there is something in it. Of tokens: one that is shown must be listed. Of
-    /// users, groups, hosts and `user@domain`: the caller must be one of them. Of domains: the caller must come from
-    /// one. A domain `-` makes one list of the last two: then it is enough to be in either.
+    /// Checks the three allow lists, each of which applies only if it is not empty: tokens (for callers that present
+    /// one); users, groups, hosts and <c>user@domain</c>; and domains. The domain <c>-</c> merges the last two lists,
+    /// so that a match in either is enough.
     /// </summary>
     private static AccessVerdict? Unlisted(AccessBook book, AccessQuestion q)
     {
@@ -171,7 +170,7 @@ public static class AccessJudge
             );
     }
 
-    /// <summary>Whether a row of those who are banned or allowed means the caller.</summary>
+    /// <summary>Checks whether a ban or allow entry matches the caller.</summary>
     private static bool Fits((string Kind, string Name) row, AccessQuestion q) =>
         Fits(row, q, q.Who.Host) || (q.HostName is { } name && Fits(row, q, name));
 
@@ -192,7 +191,7 @@ public static class AccessJudge
         };
     }
 
-    /// <summary>`*` stands for any part of a host's name.</summary>
+    /// <summary>Matches a host name against a pattern in which <c>*</c> stands for any characters.</summary>
     private static bool Fits(string pattern, string host)
     {
         var at = 0;

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Keeps the copy of a private file private. The client that copies says what its source is.</summary>
+/// <summary>Keeps the copy of a private file private. The copying client supplies the source.</summary>
 internal sealed class CopiedPermissions(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
@@ -35,7 +35,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         )
             return plan;
 
-        // The bits of the group mean the same people only for the same group, and not as the mask of an ACL.
+        // The group bits apply to the same users only if the group is the same and the bits are not an ACL mask.
         var keepsGroup =
             OwnershipRules.OwnerOfNew(Caller, target).Gid == source.Owner.Gid
             && !source.Attributes.ContainsKey(PosixAcl.AccessKey);

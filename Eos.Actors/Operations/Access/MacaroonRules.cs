@@ -7,22 +7,22 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>A macaroon that was opened and counts, or why it does not.</summary>
+/// <summary>The result of validating a macaroon: its bearer, or the error.</summary>
 internal readonly record struct MacaroonCheck(MacaroonBearer? Bearer, Refusal? Refusal);
 
-/// <summary>What the identifier of a macaroon says. No bearer can change it.</summary>
-/// <param name="Generation">Of tokens, when it was issued.</param>
-/// <param name="Path">What it was asked for.</param>
-/// <param name="RealPath">The same without symbolic links, as they were then.</param>
+/// <summary>The contents of a macaroon's identifier, which a bearer cannot change.</summary>
+/// <param name="Generation">The token generation at the time of issue.</param>
+/// <param name="Path">The requested path.</param>
+/// <param name="RealPath">The path with symbolic links resolved at the time of issue.</param>
 internal sealed record MacaroonOrigin(ulong Generation, uint Uid, uint Gid, string Path, string RealPath)
 {
-    /// <summary>Empty in older macaroons.</summary>
+    /// <summary>The ids of the credentials that the macaroon derives from; empty in older macaroons.</summary>
     public string Lineage { get; init; } = "";
 
     public string Write() =>
         $"{Generation} {Uid} {Gid} {HttpUrl.Escape(Path)} {HttpUrl.Escape(RealPath)} {Lineage}".TrimEnd();
 
-    /// <param name="identifier">Genuine, as <see cref="Write"/> has made it.</param>
+    /// <param name="identifier">A verified identifier that <see cref="Write"/> produced.</param>
     public static MacaroonOrigin Read(string identifier)
     {
         var parts = identifier.Split(' ');
@@ -39,7 +39,7 @@ internal sealed record MacaroonOrigin(ulong Generation, uint Uid, uint Gid, stri
     }
 }
 
-/// <summary>What caveats mean: `activity:DOWNLOAD,LIST`, `path:/eos/d` and `before:TIME`. Each narrows.</summary>
+/// <summary>Checks macaroon caveats: <c>activity:LIST</c>, <c>path:/eos/d</c>, <c>before:TIME</c>.</summary>
 internal static class MacaroonRules
 {
     private static readonly Dictionary<string, Activities> Names = new()
@@ -54,14 +54,14 @@ internal static class MacaroonRules
         ["STAGE"] = Activities.Stage,
     };
 
-    /// <summary>A secret of its own that follows from the one that signs capabilities.</summary>
+    /// <summary>Derives the macaroon signing key from the capability key.</summary>
     public static byte[] KeyOf(CapabilityKey key) => HMACSHA256.HashData(key.Secret.AsSpan(), "eos macaroon"u8);
 
     public static string Before(Instant end) =>
         "before:" + end.ToDateTimeOffset().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>EINVAL: not readable. EPERM: a bad signature. EKEYEXPIRED. EACCES for all else.</summary>
-    /// <param name="generation">Of the instance's tokens; 0: they are switched off.</param>
+    /// <summary>Fails with EINVAL (malformed), EPERM (bad signature), EKEYEXPIRED, or otherwise EACCES.</summary>
+    /// <param name="generation">The instance's token generation; 0 means that tokens are disabled.</param>
     public static MacaroonCheck Open(string text, CapabilityKeys keys, ulong generation, Instant now)
     {
         if (Macaroon.Parse(text) is not { } macaroon)
@@ -105,7 +105,7 @@ internal static class MacaroonRules
         static Refusal Denied(string why) => new(Errno.AccessDenied, $"a caveat of the macaroon: {why}");
     }
 
-    /// <summary>Who may do anything with a file may look at it. Null: a name is not known.</summary>
+    /// <summary>Parses activities; any of them implies reading metadata. Returns null if a name is unknown.</summary>
     private static Activities? ReadActivities(string list)
     {
         var names = list.Split(',', StringSplitOptions.TrimEntries);

@@ -8,20 +8,20 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Turns a request for a change of an entry into the command that a directory understands: names become numbers, once,
-/// and the command fits every entry of a tree.
+/// Translates a request to change an entry into a directory command. User and group names are resolved to ids once, so
+/// the command can be used for every entry of a tree.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipCommands
 {
-    /// <summary>A command to a directory, for itself (name empty) or one of its files.</summary>
+    /// <summary>Creates the command for a file or, if the name is empty, for the directory itself.</summary>
     public delegate DirectoryProtocol.IOwnershipCommand Make(
         DirectoryId directory,
         DirectoryProtocol.Call call,
         string name
     );
 
-    /// <summary>EINVAL for names that nobody has, and for what is no rule.</summary>
+    /// <summary>Returns the command factory, or EINVAL for an unknown user or group or an invalid ACL rule.</summary>
     public static (Make? Command, Refusal? Refusal) Of(IOwnershipRequest request, VirtualIdentity who, UserBook users)
     {
         switch (request)

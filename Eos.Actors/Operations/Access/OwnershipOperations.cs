@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`chmod`, `chown`, `acl`, `attr set` and `attr rm` of one file or directory, or of a tree.</summary>
+/// <summary>Runs <c>chmod</c>, <c>chown</c>, <c>acl</c> or <c>attr set|rm</c> on an entry or a tree.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -70,7 +70,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             ? change.Set.Keys.Append(change.Removed).FirstOrDefault(ObjectAttributes.IsBucketSetting)
             : null;
 
-    /// <summary>What keeps the change from having its effect. Empty: nothing.</summary>
+    /// <summary>Returns a warning if the change will not take effect, or an empty string.</summary>
     private async Task<string> WarnAsync(DirectoryRecord? directory)
     {
         var ofKeys = Views.IneffectiveSettings.WarnOfAttributes((request as ChangeAttributes)?.Set ?? NoOptions);
@@ -78,7 +78,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         return string.Join("; ", all.Where(text => text.Length > 0));
     }
 
-    /// <summary>Why a directory takes no new files as it is now, if that was changed. Empty: it does.</summary>
+    /// <summary>Returns a warning if the directory can no longer place new files, or an empty string.</summary>
     private async Task<string> WarnOfLayoutAsync(DirectoryRecord? directory)
     {
         if (directory is null || request is not ChangeAttributes change)
@@ -91,12 +91,12 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
     }
 }
 
-/// <summary>`attr ls` and `attr get`.</summary>
+/// <summary>Runs <c>attr ls</c> and <c>attr get</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    /// <summary>When it was made, shown as an attribute.</summary>
+    /// <summary>The virtual attribute that shows the creation time.</summary>
     private const string Born = "sys.eos.btime";
 
     protected override async Task<IFinal> RunAsync()
@@ -148,7 +148,7 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
     }
 }
 
-/// <summary>`acl -l`.</summary>
+/// <summary>Runs <c>acl -l</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -184,7 +184,7 @@ public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, Opera
         rule.Subject == AclSubject.Group ? Facts.Users().Group(rule.Id) : Facts.Users().User(rule.Id);
 }
 
-/// <summary>`attr fold`.</summary>
+/// <summary>Runs <c>attr fold</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FoldAttributesOperation(FoldAttributes request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)

@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// A change of what entries are, in a whole tree: of each directory after what is in it, so that it can be read until
-/// then, and side by side. What may not be changed is told, the rest goes on. Safe to repeat.
+/// Changes mode, owner, ACL or attributes in a whole tree, concurrently. A directory is changed after its contents, so
+/// that it stays readable until then. Failures are reported and the walk continues. Safe to retry.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnershipTree(
@@ -29,7 +29,7 @@ public sealed class OwnershipTree(
     /// <inheritdoc cref="TreeWalk.Limit"/>
     public Func<TreeNode, Refusal?> Limit { get; init; } = _ => null;
 
-    /// <summary>Changes a directory and all below.</summary>
+    /// <summary>Changes a directory and everything below it.</summary>
     public async Task<TreeDone> ChangeAsync(string path, DirectoryId directory)
     {
         var walk = new TreeWalk(context, this, caller, facts) { LearnAsync = LearnAsync, Limit = Limit };
@@ -39,7 +39,7 @@ public sealed class OwnershipTree(
         return _report.Done;
     }
 
-    /// <summary>Changes a file alone.</summary>
+    /// <summary>Changes a single file.</summary>
     public async Task<TreeDone> ChangeAsync(DirectoryId parent, FileEntry file)
     {
         await ChangeAsync(parent, file.Name, request.Path, null);
@@ -51,7 +51,7 @@ public sealed class OwnershipTree(
 
     public void Enter(TreeNode directory) { }
 
-    /// <summary>Only owners are changed of files, and of links only if they themselves are meant.</summary>
+    /// <summary>Changes a file only for chown, and a symbolic link only if the request targets links.</summary>
     public void File(TreeNode directory, FileEntry file)
     {
         if (request is ChangeOwner && (request.OfLink || !file.File.IsLink))
@@ -74,8 +74,8 @@ public sealed class OwnershipTree(
         await _report.SendIfDueAsync();
     }
 
-    /// <param name="name">Empty: the directory itself.</param>
-    /// <param name="seed">What a directory begins with that was never begun; null: it was.</param>
+    /// <param name="name">The file name, or empty for the directory itself.</param>
+    /// <param name="seed">The initial record, used if the directory is not initialized yet; null if it is.</param>
     private async Task ChangeAsync(DirectoryId directory, string name, string path, DirectoryRecord? seed)
     {
         var reply = await AskAsync(call => make(directory, call, name));
@@ -95,7 +95,7 @@ public sealed class OwnershipTree(
                 _report.Files++;
                 break;
             case DirectoryProtocol.Refused { Why: Errno.NoData }:
-                break; // it has not what is to be taken away
+                break; // The entry does not have the attribute to remove.
             default:
                 if (DirectoryClient.WhyLeft(reply, path) is { } left)
                     _report.Fail(path, left.Why, left.Text);

@@ -10,18 +10,18 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>By what tokens are signed, which generation of them counts, and who may issue them.</summary>
+/// <summary>Defines the signing key of tokens, their valid generation, and who may issue them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TokenRules
 {
     internal const string GenerationKey = "token.generation";
 
-    /// <summary>
-    /// A secret of its own that follows from the one that signs capabilities, so that every node has it.
-    /// </summary>
+    /// <summary>Derives the token signing key from the capability key, which every node has.</summary>
     public static byte[] KeyOf(CapabilityKey key) => Hmac.Sha256(key.Secret.AsSpan(), "eos token"u8);
 
-    /// <summary>Key `token.generation` of the space `default`; 0, as without one: tokens are switched off.</summary>
+    /// <summary>
+    /// Returns <c>token.generation</c> of the <c>default</c> space, or 0 if unset. With 0, tokens are disabled.
+    /// </summary>
     public static ulong GenerationOf(ViewConfiguration configuration) =>
         ulong.TryParse(
             configuration.SpaceKeys(LayoutPolicy.DefaultSpace).GetValueOrDefault(GenerationKey),
@@ -35,7 +35,7 @@ public static class TokenRules
     public static bool MayIssue(Caller caller, DirectoryRecord directory) =>
         caller.Uid == directory.Owner.Uid || AccessRules.RightsOf(caller, directory).Grants(AclFlags.IssueTokens);
 
-    /// <summary>Whether a permission has something that its issuer has not.</summary>
+    /// <summary>Checks whether a token's permission grants a right that the issuer lacks.</summary>
     public static bool Exceeds(Caller caller, DirectoryRecord directory, string permission) =>
         (permission.Contains('r') && !AccessRules.May(caller, directory, Intent.Read))
         || (permission.Contains('x') && !AccessRules.May(caller, directory, Intent.Enter))

@@ -6,23 +6,23 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// What was found about directories, until it goes into the report. A check by slots knows directories by number,
-/// and looks for a path only when there is something to say.
+/// Buffers findings about directories for the report. A check by slots has only directory ids, so a path is resolved
+/// only when there is a finding.
 /// </summary>
-/// <param name="findPath">Null: no way leads to it.</param>
+/// <param name="findPath">Returns a directory's path, or null if it is unreachable.</param>
 internal sealed class CheckFindings(TreeReport report, Func<DirectoryId, Task<EosPath?>> findPath)
 {
     private readonly Queue<(TreeNode Directory, string? Fault)> _found = new();
 
-    /// <summary>A directory whose path is not known.</summary>
+    /// <summary>Returns a node for a directory whose path is unknown.</summary>
     public static TreeNode Numbered(DirectoryId id) => new($"cxid:{id}", 0, id, null, null);
 
     public void Differs(TreeNode directory, string text) => _found.Enqueue((directory, text));
 
-    /// <summary>Its totals are on their way, which is no fault.</summary>
+    /// <summary>Records that a directory's totals are still propagating, which is not an error.</summary>
     public void Unsettled(TreeNode directory) => _found.Enqueue((directory, null));
 
-    /// <summary>Reads rows, so only the main line of the operation may call it.</summary>
+    /// <summary>Reports the findings. This reads index rows, so call it only from the operation's main flow.</summary>
     public async Task ReportAsync()
     {
         while (_found.TryDequeue(out var found))

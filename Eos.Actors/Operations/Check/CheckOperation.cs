@@ -9,9 +9,9 @@ using static Eos.Operations.CheckPosition;
 namespace Eos.Operations;
 
 /// <summary>
-/// `ns check`: walks everything and compares it: directories with what they and their parents say of them, quota nodes
-/// with what is in them, the rows of the indexes with the entries, replicas with what filesystems have. Each comparison
-/// stands alone, so a run can begin where another has stopped. It goes by slots where there are any, else by paths.
+/// Runs <c>ns check</c>, which compares directories with their own and their parents' totals, quota nodes with their
+/// contents, index rows with entries, and replicas with filesystems. The comparisons are independent, so a run can
+/// resume where another stopped. It walks by slot if the instance has slots, otherwise by path.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, OperationFacts facts)
@@ -56,7 +56,7 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
         return report.Done;
     }
 
-    /// <summary>Filesystems belong to no slot: the range with the last slot compares them.</summary>
+    /// <summary>Compares the index rows. The range with the last slot also compares the filesystems.</summary>
     private async Task CompareRowsAsync(TreeReport report, IndexCheck rows, InRows first)
     {
         foreach (var index in IndexCheck.Indexes.SkipWhile(index => index != first.Index))
@@ -71,8 +71,8 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
     }
 
     /// <summary>
-    /// A filesystem may have more replicas than rows, but not fewer. Its last report misses the latest uploads, so one
-    /// that seems to have too few is asked. The rows are then counted again, because files may be deleted meanwhile.
+    /// Checks that no filesystem has fewer replicas than index rows. Its last report misses the latest uploads, so a
+    /// filesystem that seems short is queried. The rows are then recounted, because files may have been deleted.
     /// </summary>
     private async Task CompareFilesystemsAsync(TreeReport report, IndexCheck rows)
     {

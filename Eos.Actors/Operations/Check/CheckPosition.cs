@@ -6,17 +6,17 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>The slots from the first to the last, both included.</summary>
+/// <summary>An inclusive range of slots.</summary>
 internal readonly record struct SlotRange(int First, int Last)
 {
     public static readonly SlotRange All = new(0, Slots.Count - 1);
 
-    /// <summary>The check leaves out the comparisons that read a whole index.</summary>
+    /// <summary>Whether the check skips the comparisons that read a whole index.</summary>
     public bool IsSample { get; init; }
 
     public static int SlotOf(DirectoryId directory) => Slots.ComputeSlot(DirectorySharding.PersistenceIdOf(directory));
 
-    /// <summary>Null: the text is not `A-B` or `A-B-sample` of two slots in order.</summary>
+    /// <summary>Parses <c>A-B</c> or <c>A-B-sample</c>. Returns null unless A and B are slots in order.</summary>
     public static SlotRange? Parse(string text)
     {
         var isSample = text.EndsWith(CheckSample.Suffix, StringComparison.Ordinal);
@@ -39,10 +39,10 @@ internal readonly record struct SlotRange(int First, int Last)
         string.Create(CultureInfo.InvariantCulture, $"{First}-{Last}{(IsSample ? CheckSample.Suffix : "")}");
 }
 
-/// <summary>Where a check is. The text begins with `A-B@` unless the check covers all slots.</summary>
+/// <summary>A check's resume position. Its text starts with <c>A-B@</c> unless it covers all slots.</summary>
 internal abstract record CheckPosition(SlotRange Range)
 {
-    /// <summary>Null: that is no position. Without more than a range, or empty, it is the beginning.</summary>
+    /// <summary>Parses a position; null if it is invalid. Empty text or a bare range means the start.</summary>
     public static CheckPosition? Parse(string text) =>
         text switch
         {
@@ -83,9 +83,9 @@ internal abstract record CheckPosition(SlotRange Range)
             : null;
     }
 
-    /// <summary>`slot:SLOT[:DIRECTORY[:NAME]]`.</summary>
-    /// <param name="Directory">The last one that was begun; null: the slot was not begun.</param>
-    /// <param name="Name">The last entry of it that was checked; null: the directory is done.</param>
+    /// <summary>A position in the slot walk: <c>slot:SLOT[:DIRECTORY[:NAME]]</c>.</summary>
+    /// <param name="Directory">The last directory started, or null at the start of the slot.</param>
+    /// <param name="Name">The last entry checked in the directory, or null if the directory is done.</param>
     public sealed record InSlots(SlotRange Range, int Slot, DirectoryId? Directory = null, string? Name = null)
         : CheckPosition(Range)
     {
@@ -93,13 +93,13 @@ internal abstract record CheckPosition(SlotRange Range)
             string.Join(':', new object?[] { "slot", Slot, Directory, Name }.OfType<object>());
     }
 
-    /// <summary>A walk through the tree has reached this path.</summary>
+    /// <summary>A position in the tree walk: the last path reached.</summary>
     public sealed record InTree(string Path) : CheckPosition(SlotRange.All)
     {
         protected override string Text => Path;
     }
 
-    /// <summary>`INDEX:KEY`: all directories are done, and the rows up to this one.</summary>
+    /// <summary>A position in the index scan, after all directories: the last row's <c>INDEX:KEY</c>.</summary>
     public sealed record InRows(SlotRange Range, string Index, byte[] After) : CheckPosition(Range)
     {
         protected override string Text => $"{Index}:{Convert.ToHexStringLower(After)}";

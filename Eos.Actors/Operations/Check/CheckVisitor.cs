@@ -4,14 +4,11 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>
-/// Looks at every entry of the directories that a walk hands it, and has each directory compared with its entries and
-/// its children.
-/// </summary>
+/// <summary>Visits every entry of a walk, and compares each directory with its entries and subdirectories.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CheckVisitor : ITreeVisitor
 {
-    /// <summary>Comparisons that are under way, and questions of theirs.</summary>
+    /// <summary>The max number of running comparisons, and of their outstanding queries.</summary>
     private const int MaxOpen = 256;
 
     private readonly IOperationContext _context;
@@ -25,7 +22,7 @@ public sealed class CheckVisitor : ITreeVisitor
     private readonly Dictionary<TreeNode, List<ChildEntry>> _uncompared = [];
     private readonly Queue<Task> _checks = new();
 
-    /// <param name="row">Gets each entry, for what it is worth in the indexes.</param>
+    /// <param name="row">Receives each entry, to compare it with its index rows.</param>
     public CheckVisitor(
         IOperationContext context,
         TreeReport report,
@@ -51,7 +48,7 @@ public sealed class CheckVisitor : ITreeVisitor
         _links = new LinkCheck(context, findings, facts);
     }
 
-    /// <summary>The rows of the entries that were handed on; null: the caller compares them.</summary>
+    /// <summary>The check of the visited entries' index rows, or null if the caller compares them.</summary>
     internal IndexCheck? Rows { get; init; }
 
     public TreeStep Plan(TreeNode directory) => TreeStep.Descend;
@@ -69,7 +66,7 @@ public sealed class CheckVisitor : ITreeVisitor
         Count(directory, file);
     }
 
-    /// <summary>A sub-directory is met: before the walk goes into it.</summary>
+    /// <summary>Counts a subdirectory before the walk descends into it.</summary>
     public void Child(TreeNode directory, ChildEntry child) => Count(directory, child);
 
     public void Leave(TreeNode directory)
@@ -86,7 +83,9 @@ public sealed class CheckVisitor : ITreeVisitor
 
     public void Fail(TreeNode directory, Refusal why) => _findings.Differs(directory, $"can't be read: {why.Text}");
 
-    /// <summary>A part says where a later run goes on, so all before that place is compared first.</summary>
+    /// <summary>
+    /// Sends a partial report if one is due. It carries the resume position, so earlier comparisons finish first.
+    /// </summary>
     public async Task PauseAsync()
     {
         await CompareAsync(MaxOpen);
@@ -98,7 +97,7 @@ public sealed class CheckVisitor : ITreeVisitor
         await _report.SendAsync();
     }
 
-    /// <summary>Waits while more than so many comparisons are under way.</summary>
+    /// <summary>Waits until at most <paramref name="mostOpen"/> comparisons are running.</summary>
     public async Task CompareAsync(int mostOpen)
     {
         if (mostOpen == 0)
@@ -111,7 +110,7 @@ public sealed class CheckVisitor : ITreeVisitor
         await _findings.ReportAsync();
     }
 
-    /// <summary>Takes the next entry of a directory.</summary>
+    /// <summary>Processes the next entry of a directory.</summary>
     internal void Count(TreeNode directory, DirectoryEntry entry)
     {
         _row(directory.Id, entry);

@@ -4,8 +4,8 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Compares sub-directories with what their parent says of them. The parent is asked once for many, because a sleeping
-/// one reads the reports of all its children for each question.
+/// Compares subdirectories with their parent's records of them. Queries to the parent are batched, because an unloaded
+/// parent reads the reports of all its children for each query.
 /// </summary>
 internal sealed class ChildrenCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
@@ -31,7 +31,7 @@ internal sealed class ChildrenCheck(IOperationContext context, CheckFindings fin
             }
         }
 
-        // the parent is asked last: it has stored what the children know to be stored
+        // Query the parent last, so that it has stored every report that it has acknowledged to the children.
         var rows = await ReadRowsAsync(parent.Id, children.ConvertAll(child => child.Node.Id));
         foreach (var (child, read) in children)
         {
@@ -40,7 +40,7 @@ internal sealed class ChildrenCheck(IOperationContext context, CheckFindings fin
         }
     }
 
-    /// <summary>An answer may cover only the first child that it is asked for.</summary>
+    /// <summary>Reads the parent's rows in a loop, as a response may cover only the first child.</summary>
     private async Task<Dictionary<DirectoryId, ChildTotals>> ReadRowsAsync(DirectoryId parent, List<DirectoryId> left)
     {
         var rows = new Dictionary<DirectoryId, ChildTotals>();

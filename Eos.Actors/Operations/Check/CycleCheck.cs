@@ -4,8 +4,8 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Finds directories that are their own ancestors, by the rows of the index of directories. A cycle is reported at its
-/// lowest id, so a search ends at the first ancestor with a lower one. For most directories that is the parent.
+/// Finds directories that are their own ancestors, using the directory index. A cycle is reported at its lowest id, so
+/// a search stops at the first ancestor with a lower id, which is usually the parent.
 /// </summary>
 internal sealed class CycleCheck(IOperationContext context, TreeReport report)
 {
@@ -26,7 +26,7 @@ internal sealed class CycleCheck(IOperationContext context, TreeReport report)
             report.Fail("/", Errno.BadMessage, $"cxid:{directory}: is its own ancestor, so no path leads to it");
     }
 
-    /// <returns>The other members of the cycle; null: the directory is not the lowest member of any.</returns>
+    /// <summary>Returns the cycle's other members, or null unless the directory is a cycle's lowest id.</summary>
     private async Task<HashSet<DirectoryId>?> FindCycleAsync(DirectoryId directory, DirectoryId? ancestor)
     {
         var visited = new HashSet<DirectoryId>();
@@ -35,7 +35,7 @@ internal sealed class CycleCheck(IOperationContext context, TreeReport report)
         return ancestor == directory && directory != DirectoryId.Root ? visited : null;
     }
 
-    /// <returns>Null: the directory has no row.</returns>
+    /// <summary>Returns the directory's parent from the index, or null if it has no row.</summary>
     private async Task<DirectoryId?> ReadParentAsync(DirectoryId directory)
     {
         if (_parents.TryGetValue(directory, out var parent))

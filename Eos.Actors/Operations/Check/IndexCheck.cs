@@ -5,10 +5,10 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Compares entries with their rows, and rows with their entries. A directory stores both in one step, so what differs
-/// is wrong if the first of the two is the same before and after the look at the other.
+/// Compares entries with their index rows, in both directions. A directory stores both atomically, so a mismatch is an
+/// error if one side is unchanged before and after reading the other.
 /// </summary>
-/// <param name="range">Only rows that lead to directories of these slots are compared with entries.</param>
+/// <param name="range">The slots whose directories' rows are compared with entries.</param>
 internal sealed class IndexCheck(
     IOperationContext context,
     TreeReport report,
@@ -17,7 +17,7 @@ internal sealed class IndexCheck(
     SlotRange range
 )
 {
-    /// <summary>Those in which every row stands for something in a directory.</summary>
+    /// <summary>The indexes in which every row corresponds to something in a directory.</summary>
     public static readonly string[] Indexes =
     [
         NamespaceIndex.Files,
@@ -37,7 +37,7 @@ internal sealed class IndexCheck(
 
     public bool IsFull => _waiting.Count + _living.Count >= MaxWaiting;
 
-    /// <summary>A directory that was met by its number, and must have a name.</summary>
+    /// <summary>Adds a directory that was found by id, to check that it has a name.</summary>
     public void AddLiving(DirectoryId directory) => _living.Add(directory);
 
     public void Add(DirectoryId directory, DirectoryEntry entry)
@@ -49,7 +49,7 @@ internal sealed class IndexCheck(
         }
     }
 
-    /// <summary>Names the entries that were added and lack a row, and the directories that lack a name.</summary>
+    /// <summary>Reports added entries that have no row, and added directories that have no name.</summary>
     public async Task CompareEntriesAsync()
     {
         foreach (var ofIndex in _waiting.GroupBy(waiting => waiting.Row.Index))
@@ -82,8 +82,8 @@ internal sealed class IndexCheck(
         _living.Clear();
     }
 
-    /// <summary>Names the rows that lack an entry. Those whose sums the walk has met need no question.</summary>
-    /// <param name="after">The key after which an earlier run has stopped.</param>
+    /// <summary>Reports rows that have no entry. Rows whose checksums match those of the walk need no lookup.</summary>
+    /// <param name="after">The key at which an earlier run stopped.</param>
     public async Task CompareRowsAsync(string index, byte[] after)
     {
         var read = new RowSums();
@@ -110,7 +110,7 @@ internal sealed class IndexCheck(
         });
     }
 
-    /// <summary>Rows of these indexes, by filesystem.</summary>
+    /// <summary>Counts the rows of the indexes per filesystem.</summary>
     public async Task<Dictionary<FsId, ulong>> CountByFilesystemAsync(params string[] indexes)
     {
         var counts = new Dictionary<FsId, ulong>();
@@ -146,8 +146,8 @@ internal sealed class IndexCheck(
         await findings.ReportAsync();
     }
 
-    /// <summary>Rows of a renamed file lead to its target before it is there. A lookup of its name waits.</summary>
-    /// <returns>False: the file has no name now, as on its way to the bin or to its versions.</returns>
+    /// <summary>Looks up the name to wait for a rename, as its rows are updated before the file arrives.</summary>
+    /// <returns>False if the file has no name, as while it moves to the recycle bin or its versions.</returns>
     private async Task<bool> AwaitRenameAsync(Row row)
     {
         var read = await context.ReadRowsAsync(NamespaceIndex.Files, row.Key.AsMemory(^8), default, 1);
@@ -184,7 +184,7 @@ internal sealed class IndexCheck(
             is DirectoryProtocol.Found { Entry: { } entry }
         && RowsOf(spot.Directory, entry).Any(row.IsSame);
 
-    /// <summary>The rows of one index that their directories have no entry for.</summary>
+    /// <summary>Returns the rows for which their directories have no entry.</summary>
     private async Task<List<Row>> FindLoneAsync(List<Row> rows)
     {
         var questions = rows.GroupBy(row => NamespaceIndex.DirectoryOf(row.Value))
@@ -217,7 +217,7 @@ internal sealed class IndexCheck(
     {
         public bool IsOfFile => Index != NamespaceIndex.Directories;
 
-        /// <summary>A removed file whose replicas wait to be deleted has a row and no entry.</summary>
+        /// <summary>Whether the row is for a removed file with undeleted replicas, which has no entry.</summary>
         public bool IsDetached => Index == NamespaceIndex.Files && NamespaceIndex.SpotOf(Value).Name.Length == 0;
 
         public bool IsSame(Row other) =>

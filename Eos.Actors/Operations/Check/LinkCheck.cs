@@ -4,12 +4,12 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Compares a hard link with the names that its file has. It is counted for as long as it exists, so what differs is
-/// wrong if the link is there afterwards too.
+/// Checks that a hard link is registered with its target. A link is registered for as long as it exists, so a mismatch
+/// is an error if the link still exists afterwards.
 /// </summary>
 internal sealed class LinkCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
-    /// <summary>It may have left and come back in between.</summary>
+    /// <summary>The number of attempts; a link may be moved away and back between two reads.</summary>
     private const int Looks = 3;
 
     public async Task RunAsync(TreeNode directory, FileEntry link)

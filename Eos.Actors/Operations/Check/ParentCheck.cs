@@ -4,12 +4,12 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Compares the parent that a directory says it has with those that name it. They differ for a while in a move, and
-/// the old parent remembers the move until the directory knows the new one. In a removal the directory is sealed first.
+/// Compares a directory's recorded parent with the directories that list it. They differ briefly during a move, which
+/// the old parent remembers until the directory has recorded the new one. A removal seals the directory first.
 /// </summary>
 internal sealed class ParentCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
-    /// <summary>A directory that has a name in another one than <paramref name="said"/>.</summary>
+    /// <summary>Checks a directory that is listed in a different parent than <paramref name="said"/>.</summary>
     public async Task CompareStrangerAsync(TreeNode directory, Parentage said)
     {
         var holder = directory.Parent!.Id;
@@ -21,7 +21,7 @@ internal sealed class ParentCheck(IOperationContext context, CheckFindings findi
             findings.Differs(directory, $"says that its parent is {said.Parent}, but is in {holder}");
     }
 
-    /// <summary>A directory for which the index shows no entry.</summary>
+    /// <summary>Checks a directory for which the index has no entry.</summary>
     public async Task CompareNamelessAsync(DirectoryId directory)
     {
         if (

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Eos.Operations;
 
 /// <summary>
-/// Sums of the rows of an index, whatever their order: two sets of rows that are the same have the same sums. By
-/// buckets of keys, so that where two sets differ is known without keeping either. Mutable; for one process.
+/// Computes order-independent checksums of index rows. Keys are hashed into buckets, which locates the differences
+/// between two sets without storing either. Mutable, and comparable only within one process.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RowSums
@@ -21,7 +21,7 @@ public sealed class RowSums
         Count++;
     }
 
-    /// <summary>The buckets in which the two sets are not the same.</summary>
+    /// <summary>Returns the buckets in which the two sets differ.</summary>
     public IReadOnlySet<int> Differences(RowSums other) =>
         Enumerable.Range(0, Buckets).Where(b => _buckets[b] != other._buckets[b]).ToHashSet();
 

@@ -7,8 +7,8 @@ using static Eos.Operations.CheckPosition;
 namespace Eos.Operations;
 
 /// <summary>
-/// Hands the directories of a range of slots to the check, in the order in which the metadata store has them. It needs
-/// no path, so it also meets directories that have none. It holds one page of their list and a few pages of entries.
+/// Feeds the directories of a slot range to the check, in the metadata store's order. It needs no paths, so it also
+/// finds unreachable directories. It holds one page of the directory list and a few pages of entries.
 /// </summary>
 internal sealed class SlotWalk(
     IOperationContext context,
@@ -18,7 +18,7 @@ internal sealed class SlotWalk(
     IndexCheck rows
 )
 {
-    /// <returns>False: directories are not stored in slots, and nothing was done.</returns>
+    /// <returns>False if directories are not stored in slots, in which case nothing was done.</returns>
     public async Task<bool> RunAsync(InSlots from)
     {
         var range = from.Range;
@@ -42,11 +42,11 @@ internal sealed class SlotWalk(
         return true;
     }
 
-    /// <summary>A persistence id of that slot which is ordered before those of all directories.</summary>
+    /// <summary>Returns a persistence id in the slot that sorts before those of all directories.</summary>
     private static string NameBefore(int slot) =>
         Enumerable.Range(0, int.MaxValue).Select(n => $"{n}").First(name => Slots.ComputeSlot(name) == slot);
 
-    /// <summary>The first pages of the next directories are asked for ahead.</summary>
+    /// <summary>Visits the directories, prefetching the first page of the next ones.</summary>
     private async Task VisitAllAsync(SlotRange range, List<DirectoryId> directories)
     {
         var ahead = new Queue<Task<Page?>>();
@@ -59,7 +59,7 @@ internal sealed class SlotWalk(
         }
     }
 
-    /// <summary>A directory is counted where it is named, because a new one may not be stored yet.</summary>
+    /// <summary>Visits a directory. Subdirectories count at their entries; a new one may not be stored yet.</summary>
     private async Task VisitAsync(SlotRange range, DirectoryId id, Task<Page?> first, bool isBegun)
     {
         var directory = CheckFindings.Numbered(id);
@@ -103,7 +103,7 @@ internal sealed class SlotWalk(
         }
     }
 
-    /// <returns>Null: it was removed, or has not begun.</returns>
+    /// <summary>Reads a page, or returns null if the directory is removed or not yet initialized.</summary>
     private async Task<Page?> PeekAsync(DirectoryId directory, string after) =>
         await context.AskDirectoryAsync(new Peek(directory, facts.NewOp(), after, EntryPages.MaxEntries)) as Page;
 }

@@ -5,7 +5,7 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>What a walk has counted of one directory's own entries.</summary>
+/// <summary>The totals that a walk has counted for one directory's own entries.</summary>
 internal sealed record OwnSums(DirectoryCounts Counts, ImmutableArray<OwnerUsage> Usage)
 {
     public static readonly OwnSums None = new(default, UsageTable.Empty);
@@ -27,13 +27,12 @@ internal sealed record OwnSums(DirectoryCounts Counts, ImmutableArray<OwnerUsage
 }
 
 /// <summary>
-/// Compares the sums of one directory with its entries, with its children's reports, and with its row in its parent.
-/// Where that holds for all directories, every total is right or on its way. One that is on its way becomes a row of
-/// the report, and is no fault.
+/// Compares a directory's totals with its entries, its children's reports and its row in its parent. If all directories
+/// pass, every total is correct or still propagating. A propagating total is listed in the report, but is not an error.
 /// </summary>
 internal sealed class TotalsCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
-    /// <returns>Null: it was removed, or has not begun.</returns>
+    /// <summary>Reads the totals, or returns null if the directory is removed or not yet initialized.</summary>
     public static async Task<TotalsRead?> ReadAsync(IOperationContext context, DirectoryId id, OperationFacts facts) =>
         await context.AskDirectoryAsync(new ReadTotals(id, facts.NewOp()) { InSleep = true }) as TotalsRead;
 
@@ -51,15 +50,15 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
             findings.Differs(directory, fault);
     }
 
-    /// <summary>A directory that is wrong in itself is named for that alone.</summary>
-    /// <param name="row">What its parent has said of it, after <paramref name="read"/>.</param>
+    /// <summary>Compares a directory with its row in its parent, unless its own totals are already wrong.</summary>
+    /// <param name="row">The parent's row, read after <paramref name="read"/>.</param>
     public async Task CompareRowAsync(TreeNode directory, TotalsRead read, ChildTotals row)
     {
         var now = read.Report.Row;
         if (!IsBehind(row, now))
             return;
 
-        // a directory that has left and returned meanwhile has an empty row, and a new version
+        // A directory that was moved away and back in the meantime has an empty row and a new version.
         if ((read.IsDue && row.Version < now.Version) || await HasChangedAsync(directory, read))
             findings.Unsettled(directory);
         else if (CompareTree(read) is [] && await RecountAsync(directory, read) is [])
@@ -83,8 +82,8 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
         return Text(read.Own) == Text(counted.Usage) ? [] : [OfUsage(read.Own, counted.Usage)];
     }
 
-    /// <summary>The walk may have met it while it changed, or have begun in its middle.</summary>
-    /// <returns>Null: it is changing.</returns>
+    /// <summary>Recounts a directory, which the walk may have read during a change or only in part.</summary>
+    /// <returns>The errors, or null if the directory is changing.</returns>
     private async Task<List<string>?> RecountAsync(TreeNode directory, TotalsRead before)
     {
         var counted = OwnSums.None;

@@ -11,7 +11,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// The base class of operations: a facade over the classes of this folder, which ask directories for one caller.
+/// The base class of operations: a facade over the classes that send one caller's requests to directories.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class DirectoryClient
@@ -20,7 +20,7 @@ public class DirectoryClient
     private readonly PathWalker _walker;
     private readonly PathParser _parser;
 
-    /// <param name="context">Null: an operation gets it when it is run.</param>
+    /// <param name="context">Null for an operation, which receives its context when it runs.</param>
     public DirectoryClient(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext? context = null)
     {
         _session = new(head, who, facts)
@@ -33,10 +33,10 @@ public class DirectoryClient
         _parser = new(_session, _walker, () => TakesDetached);
     }
 
-    /// <summary>A directory that was found by its path.</summary>
-    /// <param name="Path">The way there without symbolic links.</param>
-    /// <param name="Links">Links followed so far.</param>
-    /// <param name="QuotaAbove">The deepest quota node above it, and how many names deep that lies.</param>
+    /// <summary>A directory that was resolved from its path.</summary>
+    /// <param name="Path">The path with symbolic links resolved.</param>
+    /// <param name="Links">The number of links followed so far.</param>
+    /// <param name="QuotaAbove">The nearest quota node above the directory, and its depth.</param>
     protected internal record Place(
         DirectoryId Directory,
         EosPath Path,
@@ -44,32 +44,32 @@ public class DirectoryClient
         (DirectoryId Node, int Depth)? QuotaAbove
     )
     {
-        /// <summary>The bucket above it that keeps versions, or has kept them. Null: there is none.</summary>
+        /// <summary>The nearest bucket above the directory that has or had versioning, or null.</summary>
         internal DirectoryRecord? BucketAbove { get; init; }
 
-        /// <summary>The quota node above it has <see cref="QuotaRules.EnforceKey"/>.</summary>
+        /// <summary>Whether the quota node above the directory has <see cref="QuotaRules.EnforceKey"/>.</summary>
         internal bool IsEnforcedAbove { get; init; }
     }
 
-    /// <summary>A directory that was found by its path, and what it says of itself.</summary>
+    /// <summary>A resolved directory together with its record.</summary>
     protected internal sealed record KnownPlace(Place Found, DirectoryRecord Record) : Place(Found)
     {
-        /// <summary>The quota node that accounts for what is in the directory.</summary>
+        /// <summary>The quota node that accounts for the directory's contents.</summary>
         public DirectoryId? DeepestQuotaNode => Record.IsQuotaNode ? Record.Id : QuotaAbove?.Node;
 
-        /// <summary>That node enforces its limits, whatever the space says.</summary>
+        /// <summary>Whether the quota node enforces its limits regardless of the space's setting.</summary>
         internal bool IsQuotaEnforced =>
             Record.IsQuotaNode ? Record.Attributes.ContainsKey(QuotaRules.EnforceKey) : IsEnforcedAbove;
 
-        /// <summary>The bucket that it is or lies in, if that may have S3 versions.</summary>
+        /// <summary>The bucket that this directory is or belongs to, if it may have S3 versions.</summary>
         internal DirectoryRecord? Bucket => BucketRules.HasVersioning(Record) ? Record : BucketAbove;
 
-        /// <summary>Its path.</summary>
+        /// <summary>The path of the nearest quota node.</summary>
         public EosPath DeepestQuotaPath =>
             Record.IsQuotaNode || QuotaAbove is not { } above ? Path : Path.Above(above.Depth);
     }
 
-    /// <param name="Path">Without symbolic links.</param>
+    /// <param name="Path">The path with symbolic links resolved.</param>
     protected internal abstract record FoundEntry(EosPath Path);
 
     protected internal sealed record FoundFile(EosPath Path, DirectoryId Parent, FileEntry Entry) : FoundEntry(Path)
@@ -79,11 +79,11 @@ public class DirectoryClient
         /// <inheritdoc cref="DirectoryProtocol.Found.Writer"/>
         internal FsId? Writer { get; init; }
 
-        /// <summary>What its directory has said of itself in the same answer.</summary>
+        /// <summary>The parent directory's record, from the same response.</summary>
         internal DirectoryRecord? Above { get; init; }
     }
 
-    /// <param name="Tree">What is in it and below.</param>
+    /// <param name="Tree">The totals of the directory's whole tree.</param>
     protected internal sealed record FoundDirectory(
         EosPath Path,
         DirectoryRecord Record,
@@ -91,9 +91,9 @@ public class DirectoryClient
         TreeCounts Tree
     ) : FoundEntry(Path);
 
-    /// <summary>An entry and where it goes.</summary>
-    /// <param name="Path">What refusals name.</param>
-    /// <param name="Overwrite">A file that has the new name is replaced, else EEXIST.</param>
+    /// <summary>A request to move an entry.</summary>
+    /// <param name="Path">The path to show in errors.</param>
+    /// <param name="Overwrite">Whether to replace a file at the new name instead of failing with EEXIST.</param>
     protected internal sealed record MoveOrder(
         EosPath Path,
         DirectoryId Source,
@@ -103,10 +103,10 @@ public class DirectoryClient
         bool Overwrite
     )
     {
-        /// <summary>What becomes of the file that is replaced; null: it is removed.</summary>
+        /// <summary>Where a replaced file goes, or null to remove it.</summary>
         public DirectoryProtocol.Displacement? Displaces { get; init; }
 
-        /// <summary>What the source has just said of the name and of this call; null: it is asked.</summary>
+        /// <summary>The result of a fresh lookup of the name and this call in the source, or null to do one.</summary>
         public DirectoryProtocol.Found? Seen { get; init; }
     }
 
@@ -128,10 +128,10 @@ public class DirectoryClient
     private protected SharedFiles Shared => SharedFiles.Of(_session);
     private protected QuotaRequests Quota => new(_session);
 
-    /// <summary>The operation knows what to do with a detached file; for all others there is no such file.</summary>
+    /// <summary>Whether the operation accepts a removed file that still has a record; others get ENOENT.</summary>
     protected virtual bool TakesDetached => false;
 
-    /// <summary>This request's operation, for changes that must happen once.</summary>
+    /// <summary>The call with this request's operation id, for changes that must happen only once.</summary>
     protected DirectoryProtocol.Call Call => new(Op, _session.Head.AnsweredBelow, Caller);
 
     protected Refused Refuse(Errno why, string text) => _session.Refuse(why, text);
@@ -235,7 +235,7 @@ public class DirectoryClient
         bool replaces
     ) => Quota.AskQuotaAsync(place, space, volume, name, replaces);
 
-    /// <summary>The head of a request that is a part of this one, under its own operation id.</summary>
+    /// <summary>Returns the header for a sub-request that has its own operation id.</summary>
     protected Head HeadOf(DirectoryProtocol.Call call) =>
         _session.Head with
         {
@@ -243,15 +243,15 @@ public class DirectoryClient
             AnsweredBelow = call.AnsweredBelow,
         };
 
-    /// <summary>Asks for a change for each item, every one an operation of this gateway.</summary>
-    /// <returns>The answers in the order of the items.</returns>
+    /// <summary>Sends one change per item, each under a new operation id of this gateway.</summary>
+    /// <returns>The responses in the order of the items.</returns>
     protected Task<ImmutableArray<DirectoryProtocol.IReply?>> ChangeEachAsync<T>(
         IEnumerable<T> items,
         Func<T, DirectoryProtocol.Call, DirectoryProtocol.ICommand> change
     ) => Facts.OwnIds.ChangeEachAsync(Context, Caller, Facts.Settings.WalkWidth, items, change);
 
-    /// <summary>Asks a directory that was found by its path for a change, which is all there is to do.</summary>
-    /// <param name="named">What a refusal names.</param>
+    /// <summary>Sends a single change to the directory at a path and returns the result.</summary>
+    /// <param name="named">The path to show in errors.</param>
     protected async Task<IFinal> ChangeAtAsync(
         EosPath path,
         EosPath named,
@@ -262,8 +262,7 @@ public class DirectoryClient
         return end ?? OutcomeOf(reply, named);
     }
 
-    /// <summary>Changes the configuration of the instance.</summary>
-    /// <returns>Why it was not changed. Null: it was.</returns>
+    /// <summary>Changes the instance configuration. Returns null on success, otherwise the failure.</summary>
     protected async Task<IFinal?> ChangeInstanceAsync(Func<InstanceState, Revision> revise) =>
         await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, revise)) switch
         {
@@ -272,7 +271,7 @@ public class DirectoryClient
             _ => null,
         };
 
-    /// <summary>The directory that an attribute link names.</summary>
+    /// <summary>Finds the directory that an attribute link points to.</summary>
     protected async Task<Result<DirectoryRecord>> FindLinkedAsync(string text)
     {
         var (path, end) = await ParseAsync(text);
@@ -284,9 +283,9 @@ public class DirectoryClient
         return Limits.Look(place.Path) is { } limit ? Refuse(limit) : place.Record;
     }
 
-    /// <summary>The caller's limits in the directories of a walk.</summary>
-    /// <param name="top">As the walk shows it.</param>
-    /// <param name="real">The same directory without symbolic links.</param>
+    /// <summary>Returns a check of the caller's path limits for the directories of a walk.</summary>
+    /// <param name="top">The top directory as the walk shows it.</param>
+    /// <param name="real">The top directory with symbolic links resolved.</param>
     protected Func<TreeNode, Refusal?> LimitBelow(EosPath top, EosPath real)
     {
         return Limits.AreNone ? _ => null : node => Limits.Open(RealPathOf(node));
@@ -298,7 +297,7 @@ public class DirectoryClient
         }
     }
 
-    /// <summary>Why a change in a walk was not made. Null: it was, or what it was about has gone meanwhile.</summary>
+    /// <summary>Returns the error of a change in a walk, or null if it succeeded or the entry is gone.</summary>
     internal static Refusal? WhyLeft(DirectoryProtocol.IReply? reply, string path) =>
         reply switch
         {
@@ -308,14 +307,14 @@ public class DirectoryClient
             _ => new Refusal(Errno.TryAgain, $"{path}: has changed meanwhile"),
         };
 
-    /// <summary>The same for the removal of a file. The hidden file of hard links goes with its names.</summary>
+    /// <summary>Returns a file removal's error, ignoring busy hard link targets, which go with their links.</summary>
     internal static Refusal? WhyLeft(DirectoryProtocol.IReply? reply, string name, string path) =>
         EntryRoles.OfName(name) == EntryRole.HardLinkTarget && reply is DirectoryProtocol.Refused { Why: Errno.Busy }
             ? null
             : WhyLeft(reply, path);
 
     /// <summary>
-    /// What the directory has that others are linked to. Whoever may ask for those need not be able to see it.
+    /// Reads the attributes of a linked directory as root, because the caller need not have access to it.
     /// </summary>
     private async Task<ImmutableSortedDictionary<string, string>> ReadLinkedAsync(string link)
     {

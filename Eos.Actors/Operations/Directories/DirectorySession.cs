@@ -15,7 +15,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 {
     private const int DefaultDepth = 7;
 
-    /// <summary>As deep as two paths of 4096 bytes can be.</summary>
+    /// <summary>The max directory depth: that of two paths of 4096 bytes.</summary>
     private const int MaxDepth = EosPath.MaxPath;
 
     private static readonly DirectoryRecord RootSeed = new(
@@ -36,10 +36,10 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public IOperationContext Context { get; set; } = null!;
 
-    /// <summary>Reads the attributes of the directory that an attribute link names. Null: links are ignored.</summary>
+    /// <summary>Reads the attributes of an attribute link's target directory. If null, links are ignored.</summary>
     public Func<string, Task<ImmutableSortedDictionary<string, string>>>? ReadLinked { get; set; }
 
-    /// <summary>Is called when a change has left a file with hard links in a directory without any of them.</summary>
+    /// <summary>Called when a change leaves a hard link target in a directory that has none of its links.</summary>
     public Func<DirectoryId, string, Task> OnStranded { get; set; } = (_, _) => Task.CompletedTask;
 
     public Head Head => head;
@@ -50,7 +50,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public OperationFacts Facts => facts;
 
-    /// <summary>A session of root, for the steps that Eos takes on its own account.</summary>
+    /// <summary>Creates a root session for steps that Eos performs on its own behalf.</summary>
     public static DirectorySession OfRoot(OperationFacts facts, IOperationContext context) =>
         new(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts) { Context = context };
 
@@ -58,16 +58,16 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public void LearnVersionAccess(VersionAccess access) => _caller = Caller with { Versions = access };
 
-    /// <summary>The home of <see cref="Caller.Linked"/>, which is reached without entering those above it.</summary>
+    /// <summary>The directory of <see cref="Caller.Linked"/>, reachable without rights on its ancestors.</summary>
     public string? LinkedHome { get; private set; }
 
     public void LearnLinkedFile(EosPath home, LinkedFile file) =>
         (LinkedHome, _caller) = ($"{home}", Caller with { Linked = file });
 
-    /// <summary>Where the caller may go at all.</summary>
+    /// <summary>The limits on the paths that the caller may access.</summary>
     public PathLimits Limits { get; } = new(who, facts.PublicAccessLevel) { Denials = new(who, facts.Clock) };
 
-    /// <summary>Who asks, with what spaces say of the rules in directories.</summary>
+    /// <summary>The caller, with the access rules that spaces add to directories.</summary>
     public Caller Caller =>
         _caller ??= who.Caller with
         {
@@ -77,7 +77,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             LockIds = head.Claim.LockIds,
         };
 
-    /// <summary>False: rows were asked for, and the instance keeps none.</summary>
+    /// <summary>Whether the instance has indexes. True until an index read shows otherwise.</summary>
     public bool HasIndexes { get; private set; } = true;
 
     public Refused Refuse(Errno why, string text) => new(head.Op, why, text);
@@ -86,7 +86,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public Refused Refuse(Refusal refusal, EosPath path) => Refuse(refusal.At(path));
 
-    /// <summary>Hands a directory's refusal on; anything else that was not hoped for is stale or gone.</summary>
+    /// <summary>Returns the directory's error, or ENOENT for any other unexpected reply.</summary>
     public Refused Refuse(DirectoryProtocol.IReply? reply, EosPath path) => Refuse(RefusalOf(reply, path.ToString()));
 
     /// <inheritdoc cref="Refuse(DirectoryProtocol.IReply?, EosPath)"/>
@@ -98,14 +98,12 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             _ => new Refusal(Errno.NoEntry, $"{path}: no such file or directory"),
         };
 
-    /// <summary>The answer that a directory's reply to a change is worth.</summary>
+    /// <summary>Converts a directory's reply to a change into the response for the client.</summary>
     public IFinal OutcomeOf(DirectoryProtocol.IReply? reply, EosPath path) =>
         reply is DirectoryProtocol.Done ? new Done(Op) : Refuse(reply, path);
 
-    /// <summary>
-    /// Asks a directory. If it was never begun and its seed is known, it is begun and asked again.
-    /// </summary>
-    /// <param name="timeout">After this time the answer is null. Null: it is waited for without end.</param>
+    /// <summary>Sends a message to a directory, initializing it from its seed and retrying if necessary.</summary>
+    /// <param name="timeout">The time after which null is returned, or null to wait indefinitely.</param>
     public async Task<DirectoryProtocol.IReply?> AskAsync(IForDirectory message, TimeSpan? timeout = null)
     {
         var reply = await Context.AskDirectoryAsync(message, timeout);
@@ -124,8 +122,8 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         return reply;
     }
 
-    /// <summary>Asks many directories, so many at once as a walk may.</summary>
-    /// <returns>The answers in the order of the messages.</returns>
+    /// <summary>Sends messages to many directories, with the concurrency limit of a walk.</summary>
+    /// <returns>The responses in the order of the messages.</returns>
     public async Task<IReadOnlyList<DirectoryProtocol.IReply?>> AskAllAsync(IEnumerable<IForDirectory> messages)
     {
         var replies = new List<DirectoryProtocol.IReply?>();
@@ -134,21 +132,19 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         return replies;
     }
 
-    /// <summary>What a directory says of itself and of one name.</summary>
-    /// <param name="name">Empty: of itself alone.</param>
+    /// <summary>Creates a query for a directory's record and one entry.</summary>
+    /// <param name="name">The entry, or empty for the record alone.</param>
     public DirectoryProtocol.Lookup Lookup(DirectoryId directory, string name, OpId? earlier = null) =>
         new(directory, facts.NewOp(), name, earlier);
 
-    /// <summary>Remembers what an entry says, for this operation and for others.</summary>
+    /// <summary>Caches a subdirectory entry for this operation and for others.</summary>
     public void Learn(DirectoryId parent, ChildEntry child)
     {
         _seeds[child.Id] = child.Seed;
         facts.Cache.Remember(parent, child, facts.Now);
     }
 
-    /// <summary>
-    /// Has the attributes of the directory to which this one is linked come with the caller from now on.
-    /// </summary>
+    /// <summary>Loads the attributes of the directory that this one links to, and adds them to the caller.</summary>
     public Task LearnLinkAsync(DirectoryRecord record) =>
         ReadLinked is not null && AttributeRules.MissingLink(Caller, record) is { } link
             ? LearnLinkAsync(link)
@@ -169,8 +165,8 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     }
 
     /// <summary>
-    /// Which attributes count in a directory: its own, below them those of the directory that
-    /// <see cref="AttributeRules.LinkKey"/> names (one that is not there adds none), and those of its space.
+    /// Returns a directory's effective attributes: its own, then those of the directory that
+    /// <see cref="AttributeRules.LinkKey"/> points to (if it exists), and those of its space.
     /// </summary>
     public async Task<ImmutableSortedDictionary<string, string>> EffectiveAsync(DirectoryRecord record)
     {
@@ -183,16 +179,16 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         );
     }
 
-    /// <summary>Changes something under an operation id of this gateway.</summary>
+    /// <summary>Runs a change under an operation id of this gateway.</summary>
     public Task<T> WithOwnIdAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
         facts.OwnIds.UseAsync(Caller, change);
 
-    /// <summary>Asks one directory for a change under an operation id of this gateway.</summary>
+    /// <summary>Sends a change to one directory under an operation id of this gateway.</summary>
     public Task<DirectoryProtocol.IReply?> ChangeWithOwnIdAsync(
         Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> change
     ) => WithOwnIdAsync(call => AskAsync(change(call)));
 
-    /// <summary>From a directory up to the root: its path with those names below it. Null: there is none.</summary>
+    /// <summary>Returns the directory's path followed by the names, or null if it is unreachable.</summary>
     public async Task<EosPath?> AscendAsync(DirectoryId? directory, Stack<string> names)
     {
         while (directory is { } at && at != DirectoryId.Root && names.Count < MaxDepth)
@@ -205,7 +201,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         return directory == DirectoryId.Root ? names.Aggregate(EosPath.Root, (path, name) => path.Child(name)) : null;
     }
 
-    /// <summary>Where the row of an index says that a file or directory is. Null: there is no row.</summary>
+    /// <summary>Returns an entry's directory and name from an index, or null if it has no row.</summary>
     public async Task<NamespaceIndex.Spot?> ReadSpotAsync(string index, byte[] key)
     {
         var rows = await Context.ReadRowsAsync(index, key, default, 1);
@@ -214,8 +210,8 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     }
 
     /// <summary>
-    /// Into another directory in three steps: the target holds the name, the source gives the file away, the target
-    /// takes it or frees the name.
+    /// Moves a file to another directory in three steps: the target reserves the name, the source releases the file,
+    /// and the target adds it or frees the name.
     /// </summary>
     public async Task<DirectoryProtocol.IReply?> MoveAcrossAsync(
         DirectoryProtocol.PrepareMove prepare,

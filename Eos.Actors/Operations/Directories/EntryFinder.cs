@@ -13,8 +13,8 @@ namespace Eos.Operations;
 /// <summary>Finds the file or directory that a path names.</summary>
 internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
 {
-    /// <param name="follow">A symbolic link is what it points to; else it is a file.</param>
-    /// <param name="wakes">A directory that sleeps is woken, not read in its sleep.</param>
+    /// <param name="follow">Whether to follow a final symbolic link instead of returning it as a file.</param>
+    /// <param name="wakes">Whether to load an unloaded directory instead of reading it from the store.</param>
     public Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true) =>
         walker.AnchorOf(path) is { } anchor
             ? RequireAsync(anchor, path, FindAnyAsync(path, follow, wakes))
@@ -26,7 +26,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
         var isOther = found switch
         {
             FoundFile { Record: var file } => !anchor.IsFile || (file.Inode != anchor.Number && !file.IsHardLink),
-            FoundDirectory => false, // the walk to it has compared
+            FoundDirectory => false, // The walk has already compared the directory's id.
             _ => end is Refused { Why: Errno.NoEntry or Errno.NotADirectory },
         };
         return isOther ? walker.Moved(path) : await finding;

@@ -10,16 +10,15 @@ using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>Renames entries and removes directories, which takes steps in several directories.</summary>
+/// <summary>Renames entries and removes directories; both take steps in several directories.</summary>
 internal sealed class EntryMover(DirectorySession session)
 {
     /// <summary>
-    /// Renames one entry, whatever it is and wherever it goes: it is in one of the two directories at any time, and
-    /// whoever looks where it goes waits for the outcome. Permission is decided by both directories, for the caller of
-    /// <paramref name="call"/>. Repeated with the same call, it happens once. An operation that moves many entries
-    /// moves each by `WithOwnIdAsync`.
+    /// Renames an entry of any kind. The entry is in one of the two directories at all times, and lookups of the new
+    /// name wait for the outcome. Both directories check permissions for the caller of <paramref name="call"/>. A retry
+    /// with the same call takes effect once; to move many entries, use <c>WithOwnIdAsync</c> for each.
     /// </summary>
-    /// <returns>Done or a refusal. EBUSY: it took too long and was given up, nothing has changed.</returns>
+    /// <returns>Done or an error. EBUSY means that the move timed out and nothing changed.</returns>
     public async Task<IFinal> MoveEntryAsync(MoveOrder order, DirectoryProtocol.Call call)
     {
         var reply = order.Seen ?? await session.AskAsync(session.Lookup(order.Source, order.Name, call.Op));
@@ -38,10 +37,10 @@ internal sealed class EntryMover(DirectorySession session)
     }
 
     /// <summary>
-    /// Removes an empty directory in three steps: seals it, takes its name away, buries it. Cut short anywhere, a
-    /// repetition or the directory itself completes or undoes it.
+    /// Removes an empty directory: seals it, removes its entry, and marks it as gone. If interrupted, a retry or the
+    /// directory itself completes or undoes the removal.
     /// </summary>
-    /// <returns>Null: it is removed.</returns>
+    /// <returns>The error, or null on success.</returns>
     public async Task<Refusal?> RemoveDirectoryAsync(
         string path,
         DirectoryRecord parent,
@@ -103,9 +102,7 @@ internal sealed class EntryMover(DirectorySession session)
         return moved;
     }
 
-    /// <summary>
-    /// A sub-directory: into another directory by the mover, which sees to it that none comes to lie below itself.
-    /// </summary>
+    /// <summary>Moves a subdirectory. Moves to another parent go through the mover, which prevents cycles.</summary>
     private async Task<DirectoryProtocol.IReply?> MoveDirectoryAsync(
         MoveOrder order,
         ChildEntry child,

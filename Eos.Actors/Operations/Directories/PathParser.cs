@@ -10,25 +10,25 @@ using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>Turns the text of a request into a path. It may be the id of a file or directory.</summary>
+/// <summary>Converts the text in a request, which is a path or a file or directory id, into a path.</summary>
 internal sealed class PathParser(DirectorySession session, PathWalker walker, Func<bool> takesDetached)
 {
     /// <summary>
-    /// What an error text says of the number of a file that is not there, and may have been: EOS's word for that.
+    /// The error text for the id of a file that does not exist but may have existed; "tombstone" is EOS's term.
     /// </summary>
     private const string Tombstone = "no such file, or only its deletion tombstone";
 
     /// <summary>
-    /// The file that is meant, if it is in no directory any more, and which directory keeps its record. Only where
-    /// `TakesDetached`; <see cref="ParseAsync"/> finds no path for it.
+    /// The requested file if it was removed but still has a record, and the directory with that record. Set only if
+    /// <c>TakesDetached</c>; <see cref="ParseAsync"/> finds no path for such a file.
     /// </summary>
     public (DirectoryId Keeper, FileEntry File)? Detached { get; private set; }
 
-    /// <summary>The paths that ids have led to.</summary>
+    /// <summary>The paths that ids were resolved to.</summary>
     public ImmutableDictionary<string, string> PathsOfIds { get; private set; } =
         ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The path that a text means: one itself, a number like `fid:12`, or `cid:7/name`.</summary>
+    /// <summary>Parses a path, an id such as <c>fid:12</c>, or <c>cid:7/name</c>.</summary>
     public async Task<Result<EosPath>> ParseAsync(string text)
     {
         if (EntryNumber.IsOne(text))
@@ -50,8 +50,8 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         return path;
     }
 
-    /// <summary>The path of what can only be a file: with a slash at its end it is none.</summary>
-    /// <param name="ofDirectory">Why a directory is refused.</param>
+    /// <summary>Parses the path of a file; a trailing slash is an error.</summary>
+    /// <param name="ofDirectory">The error to return for a directory.</param>
     public async Task<Result<EosPath>> ParseFileAsync(string text, Errno ofDirectory = Errno.IsADirectory)
     {
         var (path, end) = await ParseAsync(text);
@@ -76,7 +76,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         };
     }
 
-    /// <summary>A name in a directory that is given by its number, so that its path may have any length.</summary>
+    /// <summary>Resolves a name in a directory that is given by id, so its path may have any length.</summary>
     private async Task<Result<EosPath>> FindInAsync(string directory, string name)
     {
         if (EosPath.CheckName(name) is { } refusal)
@@ -134,7 +134,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         return null;
     }
 
-    /// <summary>No directory stands above it whose rules would say more.</summary>
+    /// <summary>Checks whether the caller may see a removed file, to which no directory's rules apply.</summary>
     private bool MaySee(FileRecord file) =>
         session.Caller.Token is null
         && session.Who.Scopes is null

@@ -10,24 +10,24 @@ using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>Walks from the root to a directory, with the caller's permissions and through links.</summary>
+/// <summary>Resolves a path to a directory, checking the caller's permissions and following links.</summary>
 internal sealed class PathWalker(DirectorySession session)
 {
-    /// <summary>How often a walk starts again because a directory that the cache knew is gone.</summary>
+    /// <summary>The max number of walks for one path; a walk restarts if a cached directory no longer exists.</summary>
     private const int MaxWalks = 4;
 
-    /// <summary>How many symbolic links are followed for one path, as on Linux; with more it is a loop.</summary>
+    /// <summary>The max number of symbolic links followed for one path, as on Linux; more fail with ELOOP.</summary>
     public const int MaxLinks = 40;
 
-    /// <summary>A directory on the way, and what it has of the name that comes next.</summary>
+    /// <summary>A directory on the path, and its entry for the next name.</summary>
     private readonly record struct Waypoint(DirectoryRecord Record, DirectoryEntry? Entry);
 
     /// <summary>
-    /// Walks down to a directory, with the right to enter each one on the way (EACCES) but not the last. Symbolic links
-    /// are followed. One on the way that does not answer is passed by what it said last: a node that is lost has
-    /// directories above others that live elsewhere, and those go on.
+    /// Resolves a directory, following symbolic links. Fails with EACCES unless the caller may enter each ancestor. If
+    /// an ancestor does not respond, its last cached reply is used, so that directories on other nodes stay reachable
+    /// when a node is lost.
     /// </summary>
-    /// <param name="links">Links that were followed to get to this path.</param>
+    /// <param name="links">The number of links already followed.</param>
     public Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) =>
         AnchorOf(path) is { } anchor ? WalkToAsync(anchor, path, links) : WalkAsync(path, links);
 
@@ -41,7 +41,7 @@ internal sealed class PathWalker(DirectorySession session)
 
     public Refused Moved(EosPath path) => session.Refuse(Errno.Stale, $"{path}: was renamed, removed or replaced");
 
-    /// <summary>The client may know better than this node remembers, so a miss is checked by a second walk.</summary>
+    /// <summary>Resolves a path to its anchor, retrying once on a mismatch because the cache may be stale.</summary>
     private async Task<Result<Place>> WalkToAsync(Anchor anchor, EosPath path, int links)
     {
         for (var walk = 0; walk < 2 && !anchor.IsFile; walk++)
@@ -120,13 +120,13 @@ internal sealed class PathWalker(DirectorySession session)
         return new Place(at, way, links, quotaAbove) { BucketAbove = bucket, IsEnforcedAbove = isEnforced };
     }
 
-    /// <summary>Null: this node has not seen it lately.</summary>
+    /// <summary>Returns the cached lookup result, or null if there is no recent one.</summary>
     private Waypoint? Remembered(DirectoryId directory, string name) =>
         session.Facts.Cache.Find(directory, name, session.Facts.Now) is var (record, child)
             ? new Waypoint(record, child)
             : null;
 
-    /// <summary>Null: the directory is gone.</summary>
+    /// <summary>Looks up the next name on the path. Returns null if the directory no longer exists.</summary>
     private async Task<Waypoint?> LookOnWayAsync(DirectoryId directory, string name)
     {
         var last = session.ReadLinked is not null ? session.Facts.Cache.Last(directory, name, session.Facts.Now) : null;
@@ -147,11 +147,11 @@ internal sealed class PathWalker(DirectorySession session)
         return new Waypoint(old.Record, old.Child);
     }
 
-    /// <summary>From a directory to where a link in it points.</summary>
+    /// <summary>Returns the path that a symbolic link in the directory points to.</summary>
     public Result<EosPath> Follow(Place place, string name, string target) =>
         FollowLink(place.Path.Child(name), place.Path.Names.Length, target, place.Links + 1);
 
-    /// <summary>The same for a hard link too. That leads to itself if it has changed meanwhile.</summary>
+    /// <summary>Follows a symbolic or hard link. A hard link that changed concurrently resolves to itself.</summary>
     public async Task<Result<EosPath>> FollowAsync(Place place, string name, string target, bool isHard)
     {
         if (!isHard)
@@ -161,7 +161,7 @@ internal sealed class PathWalker(DirectorySession session)
             return session.Refuse(Errno.Stale, $"{link}: the file of this hard link is not found");
         var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
-            ForgetWay(file, file.Names.Length - 1); // this may be a second try, after an old way has misled the first
+            ForgetWay(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
         session.Limits.Denials.FollowHardLink(link, file);
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
         return isElsewhere && !await MayReachAsync(file) && !await TryOpenAsync(place, name, file)
@@ -170,8 +170,7 @@ internal sealed class PathWalker(DirectorySession session)
     }
 
     /// <summary>
-    /// The way from the root over the target of a link, which is the name at that depth. Refused with ELOOP, and for
-    /// what a path may be refused.
+    /// Replaces the link at the given depth with its target. Fails with ELOOP, or if the new path is invalid.
     /// </summary>
     private Result<EosPath> FollowLink(EosPath way, int depth, string target, int links)
     {
@@ -186,10 +185,10 @@ internal sealed class PathWalker(DirectorySession session)
     public Refused NotThere(EosPath path) => session.Refuse(Errno.NoEntry, $"{path}: no such file or directory");
 
     /// <summary>
-    /// Walks down to a directory and learns its attributes, from memory if they were seen lately. They are for
-    /// decisions: what is shown of them needs `Limits`.
+    /// Resolves a directory and gets its record, from the cache if recent. The record is for internal decisions; check
+    /// <c>Limits</c> before showing it to the caller.
     /// </summary>
-    /// <param name="links">Links that were followed to get to this path.</param>
+    /// <param name="links">The number of links already followed.</param>
     public async Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0)
     {
         var (place, end) = await ResolveAsync(path, links);
@@ -210,9 +209,7 @@ internal sealed class PathWalker(DirectorySession session)
         return new KnownPlace(asked.Place, found.Self);
     }
 
-    /// <summary>
-    /// Walks down to a directory and learns its attributes, with those that it takes from another one.
-    /// </summary>
+    /// <summary>Resolves a directory and gets its effective attributes, including linked ones.</summary>
     public async Task<Result<KnownPlace>> KnowEffectiveAsync(EosPath path, int links = 0)
     {
         var (place, end) = await KnowAsync(path, links);
@@ -228,11 +225,11 @@ internal sealed class PathWalker(DirectorySession session)
     }
 
     /// <summary>
-    /// Asks a directory that was found by its path, if the caller's limits let it. If it is gone, the way there was
-    /// remembered wrongly: walks again and asks whoever has the name now.
+    /// Sends a message to the directory at a path, subject to the caller's limits. If the directory is gone, the cached
+    /// path was stale, so the path is resolved again.
     /// </summary>
-    /// <param name="links">Links that were followed to get to this path.</param>
-    /// <param name="isLimited">False: what it answers is not for the caller.</param>
+    /// <param name="links">The number of links already followed.</param>
+    /// <param name="isLimited">False to skip the limits, if the reply is not shown to the caller.</param>
     public async Task<Result<(Place Place, DirectoryProtocol.IReply? Reply)>> AskAtAsync(
         EosPath path,
         Func<DirectoryId, IForDirectory> messageTo,
@@ -271,11 +268,11 @@ internal sealed class PathWalker(DirectorySession session)
         return answered;
     }
 
-    /// <summary>What the directory of a path says of its last name.</summary>
-    /// <param name="earlier">Also what became of this operation there.</param>
-    /// <param name="follow">If that is a symbolic link, what its target is.</param>
+    /// <summary>Looks up the last name of a path in its parent.</summary>
+    /// <param name="earlier">An operation whose outcome in that directory is returned too.</param>
+    /// <param name="follow">Whether to follow a final link.</param>
     /// <returns>
-    /// Also the path without symbolic links. It is the root if a link leads there, and the link is what was found.
+    /// The result and the resolved path. For a link to the root, these are the link's entry and the root's path.
     /// </returns>
     public async Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookAtAsync(
         EosPath path,
@@ -296,7 +293,7 @@ internal sealed class PathWalker(DirectorySession session)
             var isMissing =
                 end is Refused { Why: Errno.NoEntry or Errno.NotADirectory }
                 || reply is DirectoryProtocol.Gone or DirectoryProtocol.Found { Entry: null };
-            if (isMissing && hardLink is not null) // its file has just moved
+            if (isMissing && hardLink is not null) // The link's target has just moved.
             {
                 (target, hardLink) = (hardLink, null);
                 continue;
@@ -319,9 +316,7 @@ internal sealed class PathWalker(DirectorySession session)
         }
     }
 
-    /// <summary>
-    /// A directory that was reached by a remembered name is gone: nothing on the way there is believed any more.
-    /// </summary>
+    /// <summary>Removes the directories on a path from the cache, after a cached one proved stale.</summary>
     public void ForgetWay(EosPath path, int depth)
     {
         var at = DirectoryId.Root;
@@ -335,7 +330,7 @@ internal sealed class PathWalker(DirectorySession session)
         }
     }
 
-    /// <summary>Whether the caller may see the entry, so that an error may tell its path.</summary>
+    /// <summary>Checks whether the caller may see the entry, so that an error may show its path.</summary>
     public async Task<bool> MayReachAsync(EosPath path)
     {
         if (session.Limits.Look(path) is not null)
@@ -349,7 +344,7 @@ internal sealed class PathWalker(DirectorySession session)
             : end is not Refused { Why: Errno.AccessDenied };
     }
 
-    /// <summary>With POSIX permissions, a link that the file's owner has made works whatever the home allows.</summary>
+    /// <summary>With POSIX permissions, lets a link made by the file's owner bypass the target's directory.</summary>
     private async Task<bool> TryOpenAsync(Place place, string name, EosPath file)
     {
         if (

@@ -10,18 +10,17 @@ using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>Asks for quota before something is written.</summary>
+/// <summary>Checks quota before a write.</summary>
 internal sealed class QuotaRequests(DirectorySession session)
 {
     /// <summary>
-    /// Asks the deepest quota node above a directory whether who owns new files there may have one more of so many
-    /// bytes (on disks). Not asked for root, where there is no node, and where quota is off for the space.
+    /// Asks the nearest quota node whether the owner of new files in a directory may add a file of this physical size.
+    /// Skipped for root, without a node, or if quota is off for the space.
     /// </summary>
-    /// <param name="name">Of what is written. Who is at the limit is asked what of it counts already: an earlier try,
-    ///     or what it replaces.</param>
-    /// <param name="replaces">What stands there under that name goes.</param>
-    /// <param name="credit">What else goes when the file is stored.</param>
-    /// <returns>Why not: EDQUOT; and what the limits of volume leave, if there are any.</returns>
+    /// <param name="name">The file's name, to credit an earlier attempt or the replaced file at the limit.</param>
+    /// <param name="replaces">Whether an existing file of that name is removed.</param>
+    /// <param name="credit">Other usage that is freed when the file is stored.</param>
+    /// <returns>EDQUOT if the quota is exceeded; otherwise the remaining volume, if it is limited.</returns>
     public async Task<(Refusal? Exceeded, ulong? Left)> AskQuotaAsync(
         KnownPlace place,
         string space,
@@ -51,7 +50,7 @@ internal sealed class QuotaRequests(DirectorySession session)
             new(node, session.Facts.NewOp(), owner, volume, 1, counted + credit) { AllowsUnlimited = !IsOn(space) };
     }
 
-    /// <summary>By how many bytes on disks the files of an owner may grow; null: by any number.</summary>
+    /// <summary>Returns the physical bytes that an owner may still use, or null if there is no limit.</summary>
     public async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
     {
         if (owner.Uid == 0 || FindNode(place, space) is not { } node)
@@ -65,10 +64,10 @@ internal sealed class QuotaRequests(DirectorySession session)
         return reply is QuotaProtocol.QuotaSaid said ? (said.Refusal.Length > 0 ? 0 : said.Left) : null;
     }
 
-    /// <summary>The quota node whose limits hold in a directory. Null: none does.</summary>
+    /// <summary>Returns the quota node whose limits apply in a directory, or null.</summary>
     public DirectoryId? FindNode(KnownPlace place, string space) =>
         place.DeepestQuotaNode is { } node && (place.IsQuotaEnforced || IsOn(space)) ? node : null;
 
-    /// <summary>Whether the space enforces quota, so that nobody writes below a node without a limit.</summary>
+    /// <summary>Checks whether the space enforces quota, so that writing below a quota node requires a limit.</summary>
     public bool IsOn(string space) => session.Facts.View().Configuration.IsOn(space, "quota");
 }

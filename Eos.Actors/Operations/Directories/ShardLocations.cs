@@ -7,10 +7,10 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// On which node directories live, learnt from their answers: those of one shard live together. Only a hint, to spread
-/// what is asked at once; wrong for a while after a shard has moved. Shared by workers, lock-free.
+/// Tracks which node hosts each shard, based on replies from its directories. It is only a hint for spreading
+/// concurrent requests, and is stale for a while after a shard moves. Lock-free; shared by workers.
 /// </summary>
-/// <param name="shards">Of the instance: `eos.namespace.shards`.</param>
+/// <param name="shards">The instance's number of shards, <c>eos.namespace.shards</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ShardLocations(int shards)
 {
@@ -18,7 +18,7 @@ public sealed class ShardLocations(int shards)
 
     private readonly ConcurrentDictionary<int, Address> _nodes = new();
 
-    /// <summary>A directory has answered from a node.</summary>
+    /// <summary>Records the node from which a directory replied.</summary>
     public void Learn(DirectoryId directory, Address node)
     {
         var shard = DirectorySharding.ShardOf(directory, shards);
@@ -26,7 +26,7 @@ public sealed class ShardLocations(int shards)
             _nodes[shard] = node;
     }
 
-    /// <summary>Null: not heard of yet. Those count as one node.</summary>
+    /// <summary>Returns the directory's node, or null if unknown. All unknown ones count as one node.</summary>
     public Address? NodeOf(DirectoryId directory) =>
         _nodes.GetValueOrDefault(DirectorySharding.ShardOf(directory, shards));
 }

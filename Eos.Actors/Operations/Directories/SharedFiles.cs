@@ -7,28 +7,28 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Finds the hidden files of hard links, as root, and keeps each in the directory of one of its names. Whoever takes
-/// the last name from a home moves the file. If he fails, whoever meets it next does, so nothing depends on it.
+/// Finds hard link targets, as root, and keeps each in a directory that has one of its links. The operation that
+/// removes a directory's last link moves the target; if it fails, the next one to find the target does.
 /// </summary>
 internal sealed class SharedFiles(DirectorySession session)
 {
-    /// <summary>How often a file is sought that others move meanwhile.</summary>
+    /// <summary>The max number of attempts to find a target that is being moved concurrently.</summary>
     private const int MaxTries = 4;
 
     private const int VacatedTogether = 16;
 
-    /// <summary>A hidden file, and its directory.</summary>
+    /// <summary>A hard link target and the directory that holds it.</summary>
     public sealed record Home(DirectoryId Directory, FileEntry File)
     {
         public bool IsStranded => SharedNames.Of(File.File).IsStranded;
     }
 
-    /// <summary>To find a file wakes no directory.</summary>
+    /// <summary>Whether lookups leave unloaded directories unloaded.</summary>
     public bool InSleep { get; init; }
 
     public static SharedFiles Of(DirectorySession other) => new(DirectorySession.OfRoot(other.Facts, other.Context));
 
-    /// <summary>What is against links of one file in several directories; null: nothing.</summary>
+    /// <summary>Returns an error if a file's hard links cannot be in different directories, otherwise null.</summary>
     public async Task<Refusal?> ValidateSpreadingAsync()
     {
         if (session.Facts.Format < Levels.OfSpreadLinks)
@@ -39,7 +39,7 @@ internal sealed class SharedFiles(DirectorySession session)
             : new Refusal(Errno.CrossDevice, "without indexes, hard links stay in one directory");
     }
 
-    /// <summary>An entry as users see it: a hard link is its file. Null: the name has gone.</summary>
+    /// <summary>Returns an entry as users see it, with a hard link resolved, or null if the name was removed.</summary>
     public async Task<DirectoryEntry?> ShowAsync(DirectoryId directory, DirectoryEntry listed)
     {
         var entry = listed;
@@ -53,8 +53,8 @@ internal sealed class SharedFiles(DirectorySession session)
         return entry;
     }
 
-    /// <summary>Where the file of a link is used. Null: the name is to be looked at again.</summary>
-    /// <param name="link">Its path without symbolic links.</param>
+    /// <summary>Returns the path of a hard link's target, or null if the link must be looked up again.</summary>
+    /// <param name="link">The link's path with symbolic links resolved.</param>
     public async Task<EosPath?> LocateAsync(DirectoryId directory, EosPath link, string hidden)
     {
         if (await FindAsync(directory, hidden) is not { } home)
@@ -68,9 +68,9 @@ internal sealed class SharedFiles(DirectorySession session)
         return isMisplaced && await MoveAsync(home, new(directory, link.Name)) ? null : above?.Child(hidden);
     }
 
-    /// <summary>Moves a file that has no name where it is to the newest one, if possible in no recycle bin.</summary>
-    /// <param name="directory">Where it was last.</param>
-    /// <returns>False: it stays where it was.</returns>
+    /// <summary>Moves a stranded target to its newest link, preferably one outside the recycle bin.</summary>
+    /// <param name="directory">The target's last known directory.</param>
+    /// <returns>False if the target stays there.</returns>
     public async Task<bool> GatherAsync(DirectoryId directory, string hidden)
     {
         var home = await FindAsync(directory, hidden);
@@ -84,8 +84,8 @@ internal sealed class SharedFiles(DirectorySession session)
         return home?.Directory != directory;
     }
 
-    /// <summary>Makes the directory of a hard link the home of its file.</summary>
-    /// <returns>False: the name is no hard link, or the file was there already.</returns>
+    /// <summary>Moves a hard link's target into the link's directory.</summary>
+    /// <returns>False if the name is not a hard link or the target was already there.</returns>
     public async Task<bool> MoveHomeAsync(DirectoryId directory, string name) =>
         await session.AskAsync(session.Lookup(directory, name))
             is DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } }
@@ -93,8 +93,8 @@ internal sealed class SharedFiles(DirectorySession session)
         && home.Directory != directory
         && await MoveAsync(home, new(directory, name));
 
-    /// <summary>Empties a directory that has nothing but files whose names lie elsewhere.</summary>
-    /// <returns>False: it has something else.</returns>
+    /// <summary>Empties a directory that holds only targets of hard links in other directories.</summary>
+    /// <returns>False if it holds anything else.</returns>
     public async Task<bool> VacateAsync(DirectoryId directory)
     {
         while (
@@ -114,7 +114,7 @@ internal sealed class SharedFiles(DirectorySession session)
         return true;
     }
 
-    /// <summary>Null: it has taken its last name, or has lost it.</summary>
+    /// <summary>Finds a hard link target; null if it has replaced its last link or was removed with it.</summary>
     public async Task<Home?> FindAsync(DirectoryId near, string hidden)
     {
         DirectoryId? at = near;
@@ -151,8 +151,8 @@ internal sealed class SharedFiles(DirectorySession session)
     }
 
     /// <summary>
-    /// Whether the user who has made a link may still read its file. The new home decides about access after a move,
-    /// so the move would give him the file. For a link that does not name its maker, the owner of its directory counts.
+    /// Checks whether a link's creator may still read the target. A move would otherwise grant access, because the new
+    /// directory's rules apply. If the link has no recorded creator, its directory's owner is used.
     /// </summary>
     private async Task<bool> MayMakerReadAsync(Home home, NamespaceIndex.Spot name)
     {
@@ -183,7 +183,7 @@ internal sealed class SharedFiles(DirectorySession session)
         return true;
     }
 
-    /// <summary>Only root reads or changes the file from now on. Its names can still be removed.</summary>
+    /// <summary>Restricts reading and updating the file to root. Its links can still be removed.</summary>
     private Task<DirectoryProtocol.IReply?> CloseAsync(Home home) =>
         session.ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
             home.Directory,
@@ -194,7 +194,7 @@ internal sealed class SharedFiles(DirectorySession session)
             OnlyNew: false
         ));
 
-    /// <summary>What a mirror has set aside counts too: users cannot reach it, and it lies in no tree.</summary>
+    /// <summary>Checks for a path in the recycle bin or a mirror's set-aside area, which users can't reach.</summary>
     private bool IsInBin(EosPath? path) =>
         path is not null
         && (
@@ -202,7 +202,7 @@ internal sealed class SharedFiles(DirectorySession session)
             || RecycleBin.IsInside(path, RecycleBin.RootOfMirrors(session.Facts.Settings.Instance))
         );
 
-    /// <returns>False: the name has gone, or the file.</returns>
+    /// <returns>False if the link or its target no longer exists.</returns>
     private async Task<bool> MoveAsync(Home home, NamespaceIndex.Spot name)
     {
         var hidden = home.File.Name;

@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Causes the event of a close in the name of its client, and the conversion that a policy wants.</summary>
+/// <summary>Fires a file's close event for its client, and queues any conversion that a policy requires.</summary>
 internal sealed class FileClosedOperation(
     WorkflowProtocol.FileClosed request,
     VirtualIdentity who,
@@ -26,7 +26,7 @@ internal sealed class FileClosedOperation(
         if (!who.IsRoot || Opened is not { Client: { } client })
             return Refuse(Errno.NotPermitted, "only data servers tell of closed files");
         if (client.Workflow.Length == 0 && !PolicyConversions.AreOn(Facts) && Named.Role != EntryRole.HardLinkTarget)
-            return new Done(Op); // the audit log has it now
+            return new Done(Op); // Only the audit log needed this request.
 
         var answer = await WithFileAsync(request.File, async (real, found) =>
         {
@@ -54,7 +54,7 @@ internal sealed class FileClosedOperation(
         return await new WorkflowEvents(request.Head, caller, Facts, Context).FireAsync(name, path, directory, file);
     }
 
-    /// <summary>Without a master the file stays as it is: the close does not fail for that.</summary>
+    /// <summary>Queues a policy's conversion. Without a master it is skipped, and the close still succeeds.</summary>
     private async Task QueueConversionAsync(FileRecord file)
     {
         var occasion = Opened switch

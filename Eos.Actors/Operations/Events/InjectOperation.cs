@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opens an upload of the bytes that an offline file has on tape. It stays the file that it is, and takes only bytes of
+/// Opens an upload that restores an offline file's data from tape. The file keeps its identity, and the data must match
 /// its size and checksum.
 /// </summary>
 internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdentity who, OperationFacts facts)

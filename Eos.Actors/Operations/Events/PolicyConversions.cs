@@ -4,10 +4,10 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>Which conversion the policies of spaces want for a file now.</summary>
+/// <summary>Finds the conversion that a space's policies currently require for a file.</summary>
 internal static class PolicyConversions
 {
-    /// <summary>Policies rest while the converter is off, so that its queue does not grow.</summary>
+    /// <summary>Checks whether policies apply; they pause while the converter is off, to bound its queue.</summary>
     public static bool AreOn(OperationFacts facts) =>
         facts.View().Configuration.IsOn(LayoutPolicy.DefaultSpace, ConversionPolicy.Key)
         && ServiceKeys.IsOn(facts.Instance(), "converter.status");

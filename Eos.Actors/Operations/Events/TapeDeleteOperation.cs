@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Delivers a <see cref="TapeNotice"/> as the event `delete`, under the path that users knew.</summary>
+/// <summary>Delivers a <see cref="TapeNotice"/> as a <c>delete</c> event, under the file's original path.</summary>
 internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, OperationFacts facts)
     : Operation(head, RecycleBin.Keeper, facts)
 {
@@ -26,7 +26,7 @@ internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, Operatio
         var named = isVersion ? original.Parent : original;
         var path = named.Parent.Child(EntryRoles.VisibleName(named.Name));
 
-        // A folder of the bin has no workflows of its own, and a version directory may be older than them.
+        // A recycle bin directory has no workflows of its own, and a version directory may predate them.
         var usesOriginal =
             depthInBin == 1
             || (isVersion && !await events.HasTapeAsync(Workflows.WorkflowNames.Delete, notice.Directory));
@@ -34,7 +34,7 @@ internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, Operatio
         return await events.FireTapeDeleteAsync(path, directory, notice.File) ?? (IFinal)new Done(Op);
     }
 
-    /// <param name="depth">1: the file is itself an entry of the bin.</param>
+    /// <param name="depth">The depth in the recycle bin; 1 if the file itself is an entry of the bin.</param>
     private EosPath PathBeforeBin(EosPath stored, int depth)
     {
         var top = depth == 1 ? notice.File.Attributes.GetValueOrDefault(RecycleNames.PathKey) : null;
@@ -44,7 +44,7 @@ internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, Operatio
             : stored.Names.TakeLast(depth - 1).Aggregate(EosPath.OfOwn(top), (path, name) => path.Child(name));
     }
 
-    /// <summary>That directory, or the nearest one above it that still exists.</summary>
+    /// <summary>Returns the directory at the path, or its nearest existing ancestor.</summary>
     private async Task<DirectoryRecord> FindNearestAsync(EosPath path)
     {
         for (var depth = path.Names.Length; depth > 0; depth--)

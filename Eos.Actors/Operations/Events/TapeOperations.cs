@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>What the requests about the tape copy of one file have in common.</summary>
+/// <summary>The base class of operations on the tape copy of one file.</summary>
 internal abstract class TapeOperation(Head head, string named, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
@@ -52,23 +52,21 @@ internal abstract class TapeOperation(Head head, string named, VirtualIdentity w
             Fs = fs,
         });
 
-    /// <summary>A step that is the gateway's own, beside that of the request.</summary>
+    /// <summary>Sends an additional step as root, under an operation id of the gateway.</summary>
     protected Task<DirectoryProtocol.IReply?> OwnStepAsync(TapeFile file, TapeStep step, string text) =>
         Facts.OwnIds.UseAsync(Caller.Root, call =>
             AskAsync(new ChangeTape(file.Directory.Id, call, file.Path.Name, file.Record.Id, step, text))
         );
 }
 
-/// <param name="Path">Without symbolic links.</param>
+/// <param name="Path">The path with symbolic links resolved.</param>
 internal sealed record TapeFile(EosPath Path, DirectoryRecord Directory, FileRecord Record);
 
-/// <summary>
-/// Stages, aborts or evicts one file. The tape system hears of the first request for it, and of the end of the last.
-/// </summary>
+/// <summary>Stages, aborts or evicts a file, notifying tape of the first request and the end of the last.</summary>
 internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, VirtualIdentity who, OperationFacts facts)
     : TapeOperation(request.Head, request.Path, who, facts)
 {
-    /// <summary>A reader has met the file offline: it is staged whatever rights the reader has.</summary>
+    /// <summary>The event raised by reading an offline file. If set, staging ignores the reader's rights.</summary>
     public string? CausedBy { get; init; }
 
     protected override async Task<IFinal> RunAsync(TapeFile file)
@@ -114,7 +112,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
             _ => WorkflowNames.EvictPrepare,
         };
 
-    /// <summary>Whether the tape system is to hear of it. Of several requests, the first in line tells it.</summary>
+    /// <summary>Checks whether to notify the tape system. Of several stage requests, only the first does.</summary>
     private bool IsNews(FileRecord before, FileRecord now) =>
         request.Step switch
         {
@@ -123,14 +121,14 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
             _ => !now.IsOnDisk(),
         };
 
-    /// <summary>All readers of an offline file have one id.</summary>
+    /// <summary>Checks for a repeated implicit request; all readers of an offline file share one request id.</summary>
     private bool IsRepeated(FileRecord before) => CausedBy is not null && before.Requests().Length > 0;
 
     private Status StatusOf(EosPath path, FileRecord file) =>
         new(Op, path.ToString(), EntryListing.ToEntry(path.Name, file));
 }
 
-/// <summary>`file workflow`: causes an event. Those of the tape system change the file first.</summary>
+/// <summary>Runs <c>file workflow</c>, which fires an event. Tape system events update the file first.</summary>
 internal sealed class CauseEventOperation(
     WorkflowProtocol.CauseEvent request,
     VirtualIdentity who,

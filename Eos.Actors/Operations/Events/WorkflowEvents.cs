@@ -10,14 +10,13 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// The events that one request causes: a synchronous action is run, and another one is put into the queue. It acts as
-/// root.
+/// Fires the workflow events of one request, as root. Synchronous actions are run; others are queued.
 /// </summary>
 internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, HeldFileOperation.Finder, facts, context)
 {
-    /// <summary>Null: workflows are off, or a sudoer wants none.</summary>
-    /// <param name="workflow">Null: the default one.</param>
+    /// <summary>Returns null if workflows are off or a sudoer has opted out.</summary>
+    /// <param name="workflow">The workflow name, or null for the default.</param>
     public static WorkflowEvents? For(
         Head head,
         VirtualIdentity who,
@@ -43,15 +42,13 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
     public static WorkflowSwitches SwitchesOf(OperationFacts facts) =>
         new(facts.View().Configuration.SpaceKeys(WorkflowSwitches.Space));
 
-    /// <summary>The name of the workflow. It is settled when the attributes of the directory are read.</summary>
+    /// <summary>The name of the workflow, which is final once the directory's attributes have been read.</summary>
     public string Workflow { get; private set; } = caller.Client.Workflow;
 
-    /// <summary>
-    /// A workflow that the directory does not know means the default one, so that no user skips that.
-    /// </summary>
+    /// <summary>Whether an unknown workflow name selects the default one, so that users cannot skip it.</summary>
     private bool FallsBack { get; init; }
 
-    /// <summary>Whether the directory has an action for the event.</summary>
+    /// <summary>Checks whether the directory has an action for the event.</summary>
     public async Task<bool> HasAsync(string name, DirectoryRecord directory) =>
         WorkflowNames.Has(await AttributesOfAsync(directory), name, Workflow);
 
@@ -77,9 +74,10 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         string detail = ""
     ) => FireAsync(name, path, directory, file.Id, file, detail);
 
-    /// <param name="path">Without symbolic links.</param>
-    /// <param name="record">Null: the file is not stored yet.</param>
-    /// <returns>Why the request fails; null: it goes on.</returns>
+    /// <summary>Fires an event.</summary>
+    /// <param name="path">The path with symbolic links resolved.</param>
+    /// <param name="record">The file's record, or null if it is not stored yet.</param>
+    /// <returns>The error that fails the request, or null to continue.</returns>
     public async Task<Refused?> FireAsync(
         string name,
         EosPath path,
@@ -116,15 +114,15 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             : null;
     }
 
-    /// <summary>Whether the directory tells the tape system of the event.</summary>
+    /// <summary>Checks whether the directory notifies the tape system of the event.</summary>
     public async Task<bool> HasTapeAsync(string name, DirectoryRecord directory) =>
         TapeActionOf(name, await AttributesOfAsync(directory)) is not null;
 
     /// <summary>
-    /// Tells the tape system of a copy whose file is gone. A synchronous action that fails, or may not run now, is
-    /// queued, because the removal can't be refused any more.
+    /// Notifies the tape system that a copy's file was removed. A synchronous action that fails or may not run now is
+    /// queued, because the removal can no longer be rejected.
     /// </summary>
-    /// <returns>Why it is neither told nor queued.</returns>
+    /// <returns>The error if the action was neither run nor queued.</returns>
     public async Task<Refused?> FireTapeDeleteAsync(EosPath path, DirectoryRecord directory, FileRecord file)
     {
         var attributes = await AttributesOfAsync(directory);
@@ -172,7 +170,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         return reply is DirectoryProtocol.Done ? null : Refuse(reply, path);
     }
 
-    /// <summary>An event of the same name that waits since the same second is the same entry.</summary>
+    /// <summary>Queues an event. Events with the same name and file in the same second share one entry.</summary>
     private async Task<Refused?> QueueAsync(WorkflowEvent what, string action)
     {
         var now = Facts.Now;
@@ -219,7 +217,9 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             );
     }
 
-    /// <summary>Whether a file has moved into the reach of a tape system that has not heard of it.</summary>
+    /// <summary>
+    /// Checks whether a file that is not on tape has moved into a tape-backed directory from another kind.
+    /// </summary>
     public async Task<bool> IsNewToTapeAsync(FileRecord file, DirectoryRecord from, DirectoryRecord to) =>
         from.Id != to.Id
         && !file.IsOnTape()

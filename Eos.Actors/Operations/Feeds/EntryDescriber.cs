@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Describes entries by the ids of their directories, as root.</summary>
-/// <param name="tree">Directories elsewhere count as gone. Null: all are described.</param>
+/// <summary>Describes entries, addressed by directory id, as root.</summary>
+/// <param name="tree">The tree outside of which directories count as removed, or null for no limit.</param>
 internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
@@ -19,7 +19,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     public async Task<Described> DescribeAsync(OpId op, ImmutableArray<TreeName> names) =>
         new(op, await FitAsync(names, DescribeAsync), "");
 
-    /// <summary>The page after a name. Of a directory that is gone it has one description, with ENOENT.</summary>
+    /// <summary>Lists the page after a name. A removed directory yields one description with ENOENT.</summary>
     public async Task<Described> ListAsync(OpId op, TreeName after)
     {
         if (
@@ -40,7 +40,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         return new(op, described.RemoveAll(one => one is { Entry: null, Why: Errno.None }), next);
     }
 
-    /// <summary>The first ones that fit into a message, and at least one.</summary>
+    /// <summary>Describes as many leading items as fit into a message, and at least one.</summary>
     private async Task<ImmutableArray<Description>> FitAsync<T>(
         ImmutableArray<T> items,
         Func<T, Task<Description>> describe
@@ -59,7 +59,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         return [.. all];
     }
 
-    /// <summary>A directory that nobody has used yet is begun by what its parent says.</summary>
+    /// <summary>Queries a directory, initializing it from its parent's entry if it has never been used.</summary>
     private async Task<DirectoryProtocol.IReply?> ReadAsync(DirectoryId directory, IForDirectory query)
     {
         var reply = await AskAsync(query);
@@ -109,7 +109,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         };
     }
 
-    /// <summary>With the rules that it takes from another directory, which the other site does not have.</summary>
+    /// <summary>Describes a directory with its linked attributes, which the other site cannot resolve.</summary>
     private Description Describe(string name, DirectoryRecord directory) =>
         new(
             TreeEntry.Of(
@@ -122,7 +122,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             )
         );
 
-    /// <summary>A directory that has just arrived may have no mark yet.</summary>
+    /// <summary>Checks tree membership via ancestors, as a newly arrived directory may not be marked yet.</summary>
     private async Task<bool> IsInTreeAsync(DirectoryRecord? directory)
     {
         for (

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>A request about all that lies below a directory of a tree, whatever the permissions there.</summary>
+/// <summary>The base class of requests that read a whole subtree, regardless of permissions inside it.</summary>
 internal abstract class FeedOperation(IPathRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

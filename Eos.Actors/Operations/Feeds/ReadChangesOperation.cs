@@ -10,11 +10,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Reads a page of a feed, and gives its changes the paths that their directories have now.</summary>
+/// <summary>Reads a page of a change feed, and resolves each change to its directory's current path.</summary>
 internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity who, OperationFacts facts)
     : FeedOperation(request, who, facts)
 {
-    /// <summary>Characters of paths in a page, so that it fits into a message.</summary>
+    /// <summary>The max number of path characters in a page, so that it fits into a message.</summary>
     private const int MaxText = 200_000;
 
     private readonly Dictionary<DirectoryId, string?> _paths = [];
@@ -87,7 +87,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         return of == feed && number <= last ? number : Stale();
     }
 
-    /// <summary>A row of a hidden file stands for its names in other directories.</summary>
+    /// <summary>Expands the row of a hard link target into one row per link in other directories.</summary>
     private async Task<ImmutableArray<FeedRow>> ExpandAsync(FeedRow row)
     {
         var spots = await Task.WhenAll(
@@ -107,7 +107,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             ];
     }
 
-    /// <returns>Null: it has happened elsewhere, or another row says it.</returns>
+    /// <summary>Returns null if the change is outside the requested directory or another row reports it.</summary>
     private async Task<TreeChange?> ToChangeAsync(DirectoryId tree, FeedRow row, string cursor)
     {
         var to = await PathOfAsync(tree, row.At);
@@ -121,7 +121,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             : row.IsSecondHalf ? row.Kind
             : ChangeKind.Created;
 
-        // A version that is moved away has a new id, and leaves a delete marker.
+        // A version that is moved away gets a new id and leaves a delete marker.
         if (row is { From: not null, Version.Length: > 0 } && kind == ChangeKind.Removed)
             row = row with { Effect = KeyEffect.Marked, Version = "" };
         return new TreeChange(
@@ -148,7 +148,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         : EntryRoles.OfName(name.Name).HasKey() ? $"{above}/{EntryRoles.VisibleName(name.Name)}"
         : null;
 
-    /// <returns>Null: it does not lie below the requested directory, and has not when it left the tree.</returns>
+    /// <summary>Returns null unless the directory is below the requested one, or was on leaving the tree.</summary>
     private async Task<string?> PathOfAsync(DirectoryId tree, DirectoryId directory)
     {
         if (!_paths.TryAdd(directory, null) || directory == tree)
@@ -165,7 +165,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
                 : null;
     }
 
-    /// <summary>A directory that has moved to another part of the tree must not be shown at its old place.</summary>
+    /// <summary>Checks whether a directory is still in the tree; its old path must then not be shown.</summary>
     private async Task<bool> IsInTreeAsync(DirectoryId tree, DirectoryId? directory)
     {
         for (var depth = 0; directory is { } at && at != tree && depth < EosPath.MaxPath; depth++)

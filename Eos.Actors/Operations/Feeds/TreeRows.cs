@@ -46,14 +46,14 @@ internal static class TreeRows
             : null;
 }
 
-/// <param name="Number">The <see cref="TreeSettings.Number"/> that it is about.</param>
-/// <param name="Cursor">The last change whose directories are marked as they lie.</param>
+/// <param name="Number">The <see cref="TreeSettings.Number"/> that this status is for.</param>
+/// <param name="Cursor">The last change whose directories have been marked with their tree.</param>
 internal sealed record KeeperStatus(ulong Number, ulong Cursor)
 {
-    /// <summary>The directory whose marking was begun; 0: none.</summary>
+    /// <summary>The directory that is being marked, or 0.</summary>
     public ulong Marking { get; init; }
 
-    /// <summary>Why the directory can be no tree.</summary>
+    /// <summary>The reason why the directory cannot be a tree.</summary>
     public string Error { get; init; } = "";
 }
 
@@ -62,27 +62,27 @@ internal sealed record NotifierStatus(string Cursor)
 {
     public string Error { get; init; } = "";
 
-    /// <summary>In seconds since 1970: when the deliveries began to fail, and when events were last lost.</summary>
+    /// <summary>When deliveries began to fail, and when events were last lost, in Unix seconds.</summary>
     public long FailingSince { get; init; }
 
     /// <inheritdoc cref="FailingSince"/>
     public long LostAt { get; init; }
 }
 
-/// <summary>The other site of a tree, as the configuration has it.</summary>
-/// <param name="Number">Grows with each `follow`, which begins with a walk that destroys nothing.</param>
+/// <summary>The configuration of a mirror's source site.</summary>
+/// <param name="Number">Incremented by each <c>follow</c>, which starts with a non-destructive walk.</param>
 internal sealed record MirrorSettings(ImmutableArray<string> Endpoints, string Path, ulong Number)
 {
-    /// <summary>By the id of the tree's top. The token is apart, because backups on data disks leave it out.</summary>
+    /// <summary>The sections, keyed by tree id. The token has its own, because backups on data disks omit it.</summary>
     public const string Section = InstanceState.AccountPrefix + "mirror",
         TokenSection = Section + "-token";
 
-    /// <summary>A certificate authority to trust beside those of the system, in PEM.</summary>
+    /// <summary>A certificate authority to trust in addition to the system's, in PEM format.</summary>
     public string Authority { get; init; } = "";
 
     public bool IsPaused { get; init; }
 
-    /// <summary>Grows with each `verify`.</summary>
+    /// <summary>Incremented by each <c>verify</c>.</summary>
     public ulong Verifications { get; init; }
 
     public static MirrorSettings? Of(InstanceState instance, DirectoryId tree) =>
@@ -90,7 +90,7 @@ internal sealed record MirrorSettings(ImmutableArray<string> Endpoints, string P
             ? JsonSerializer.Deserialize<MirrorSettings>(text)
             : null;
 
-    /// <summary>Where a mirror keeps what it has replaced, and its conflicts.</summary>
+    /// <summary>Returns the directory in which a mirror keeps replaced files and conflicts.</summary>
     public static string DirectoryOf(string instance, DirectoryId tree) =>
         $"{RecycleBin.RootOfMirrors(instance)}/{tree.Value}";
 
@@ -98,18 +98,18 @@ internal sealed record MirrorSettings(ImmutableArray<string> Endpoints, string P
         revision.And(Section, TreeSettings.KeyOf(tree), JsonSerializer.Serialize(this));
 }
 
-/// <summary>How far a mirror has come. Times are seconds since 1970 by the clocks of this site.</summary>
-/// <param name="Number">The <see cref="MirrorSettings.Number"/> that it is about.</param>
+/// <summary>The progress of a mirror. Times are Unix seconds by this site's clocks.</summary>
+/// <param name="Number">The <see cref="MirrorSettings.Number"/> that this status is for.</param>
 internal sealed record MirrorStatus(ulong Number)
 {
-    /// <summary>The store and the tree that are followed. Empty: they have not answered yet.</summary>
+    /// <summary>The store and tree being followed; empty until the source has responded.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>All changes up to it are applied or among the failures, or the walk will cover them.</summary>
+    /// <summary>The feed position up to which changes are applied, recorded as failed, or left to the walk.</summary>
     public string Cursor { get; init; } = "";
 
     /// <summary>
-    /// The number of the last walk that was begun, of the first for this source, and of the last that ended.
+    /// The number of the last walk started, the first walk for this source, and the last one completed.
     /// </summary>
     public ulong Walk { get; init; }
 
@@ -119,19 +119,19 @@ internal sealed record MirrorStatus(ulong Number)
     /// <inheritdoc cref="Walk"/>
     public ulong CompleteWalk { get; init; }
 
-    /// <summary>The tree is not known to be whole until the walk ends.</summary>
+    /// <summary>Whether the tree may be incomplete until a walk finishes.</summary>
     public bool NeedsWalk { get; init; }
 
-    /// <summary>The <see cref="MirrorSettings.Verifications"/> that the last walk answers.</summary>
+    /// <summary>The <see cref="MirrorSettings.Verifications"/> value that the last walk covers.</summary>
     public ulong Verifications { get; init; }
 
     public long WalkedAt { get; init; }
 
-    /// <summary>What the last walk had to change.</summary>
+    /// <summary>The number of differences that the last walk corrected.</summary>
     public ulong Differences { get; init; }
 
     /// <summary>
-    /// The tree has all changes that the source had then. Before the first walk ends: when that began.
+    /// The time up to which all source changes are applied; until the first walk ends, its start time.
     /// </summary>
     public long SyncedAt { get; init; }
 
@@ -139,7 +139,7 @@ internal sealed record MirrorStatus(ulong Number)
 
     public bool IsInSync { get; init; }
 
-    /// <summary>It is in sync with a source that takes no more changes.</summary>
+    /// <summary>Whether the mirror is in sync with a source that accepts no more changes.</summary>
     public bool IsDrained { get; init; }
 
     public ulong PeerTerm { get; init; }
@@ -152,14 +152,14 @@ internal sealed record MirrorStatus(ulong Number)
 
     public ulong Failed { get; init; }
 
-    /// <summary>Why it does not advance, or one of its failures.</summary>
+    /// <summary>The reason why the mirror is stuck, or one of its failures.</summary>
     public string Error { get; init; } = "";
 }
 
-/// <summary>The buckets with notifications, and where they may send them.</summary>
+/// <summary>The configuration sections for bucket notifications and their allowed destinations.</summary>
 internal static class NotificationSettings
 {
-    /// <summary>The names of buckets by their ids, and the URLs of webhooks by their names.</summary>
+    /// <summary>The sections with bucket names by id, and with webhook URLs by name.</summary>
     public const string BucketSection = InstanceState.AccountPrefix + "notification",
         WebhookSection = InstanceState.AccountPrefix + "webhook";
 }

@@ -12,19 +12,19 @@ namespace Eos.Operations;
 /// <summary>The result of a step. Never leaves the process.</summary>
 internal sealed record StepDone(OpId Op, object? Value) : IFinal, INoSerializationVerificationNeeded;
 
-/// <summary>A page of a directory that was marked.</summary>
-/// <param name="Links">The hidden files of its hard links that lie in other directories.</param>
-/// <param name="Next">The name after which it goes on. Empty: that was all.</param>
+/// <summary>A page of a directory that was marked as part of a tree.</summary>
+/// <param name="Links">The targets of its hard links that are in other directories.</param>
+/// <param name="Next">The name to continue after, or empty on the last page.</param>
 internal sealed record MarkedPage(ImmutableArray<ChildEntry> Children, ImmutableArray<string> Links, string Next);
 
 /// <summary>
-/// What the master's services do in trees, by the ids of directories. No workflow, version or recycle bin comes of
-/// it. One operation runs one step, which throws its refusal.
+/// The steps that the master's services perform in trees, addressed by directory id. They bypass workflows, versioning
+/// and the recycle bin. Each operation runs one step, which throws on failure.
 /// </summary>
 internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, OperationFacts facts)
     : Operation(head, Mirror, facts)
 {
-    /// <summary>Of what a mirror has set aside: where it was.</summary>
+    /// <summary>The attribute with the original path of an entry that a mirror has set aside.</summary>
     public const string PathKey = "sys.mirror.path";
 
     private const int MaxKeptName = 50,
@@ -42,7 +42,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
     public EntryDescriber Describer => new(null, Facts, Context);
 
-    /// <returns>Null: it is gone.</returns>
+    /// <summary>Returns the directory's record, or null if it no longer exists.</summary>
     public async Task<DirectoryRecord?> FindAsync(DirectoryId directory)
     {
         await Describer.DescribeAsync(Op, [new(directory, "")]);
@@ -52,7 +52,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public async Task<string> PathOfAsync(TreeName name) =>
         $"{await AscendAsync(name.Directory, []) ?? EosPath.Root}/{name.Name}".TrimEnd('/');
 
-    /// <summary>The tree that a directory belongs to by its place.</summary>
+    /// <summary>Returns the tree that a directory should belong to, according to its parent.</summary>
     public async Task<DirectoryId> TreeByPlaceAsync(DirectoryId directory) =>
         await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
         && await FindAsync(spot.Directory) is { } parent
@@ -63,7 +63,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         await Shared.FindAsync(near, hidden) is { } home ? (await FindAsync(home.Directory))?.Tree : null;
 
     /// <summary>
-    /// The directory is marked before its first page is read, so new sub-directories inherit the mark.
+    /// Marks a directory and reads a page. Marking comes first, so new subdirectories inherit the mark.
     /// </summary>
     public async Task<MarkedPage> MarkAsync(TreeName after, DirectoryId tree, bool isArrival)
     {
@@ -90,7 +90,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         );
     }
 
-    /// <summary>It gets the attributes of this site from its parent.</summary>
+    /// <summary>Creates a copy of a directory, which inherits site-local attributes from its parent.</summary>
     public async Task<DirectoryId> MakeDirectoryAsync(DirectoryId parent, TreeEntry original)
     {
         var above = await FindAsync(parent) ?? throw new EosException(Errno.NoEntry, "its directory is gone");
@@ -155,7 +155,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
             : true;
     }
 
-    /// <returns>False: there is no such directory with that key.</returns>
+    /// <returns>False if the directory does not exist or has a different key.</returns>
     public async Task<bool> MoveDirectoryAsync(DirectoryId directory, string key, TreeName to) =>
         await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
         && await TryMoveAsync(new(spot.Directory, spot.Name), key, to) is not null;
@@ -164,7 +164,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public Task<bool> MoveHomeAsync(TreeName link) => Shared.MoveHomeAsync(link.Directory, link.Name);
 
     /// <summary>Puts a delete marker on an S3 version that was written at this site, so that it keeps its id.</summary>
-    /// <returns>False: the name has no such version.</returns>
+    /// <returns>False if the name has no such version.</returns>
     public async Task<bool> KeepVersionAsync(TreeName at)
     {
         if (
@@ -183,7 +183,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return true;
     }
 
-    /// <summary>Its new name begins with its key, by which it is found again, and with the time.</summary>
+    /// <summary>Moves an entry aside, under a name that starts with its key (for later lookup) and the time.</summary>
     public async Task<bool> SetAsideAsync(TreeName from, TreeEntry entry, DirectoryId aside, string path)
     {
         var kept = string.Concat(EntryRoles.VisibleName(entry.Name).EnumerateRunes().Take(MaxKeptName));
@@ -202,8 +202,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return true;
     }
 
-    /// <summary>Takes back what was set aside last with the key. An older copy may lack its hard links.</summary>
-    /// <returns>Null: nothing there has the key.</returns>
+    /// <summary>Restores the latest entry set aside with the key, as an older one may lack its hard links.</summary>
+    /// <returns>The entry, or null if none has the key.</returns>
     public async Task<TreeEntry?> FetchAsync(DirectoryId[] asides, string key, TreeName to)
     {
         foreach (var aside in asides)
@@ -221,7 +221,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return null;
     }
 
-    /// <summary>Gives a staged file its name, in one step. The old file then has the staged name.</summary>
+    /// <summary>Atomically exchanges a staged file with the file that has its final name.</summary>
     public async Task<bool> ExchangeAsync(TreeName staged, string name)
     {
         await ChangeAsync(call => new PosixProtocol.Exchange(staged.Directory, call, staged.Name, name));

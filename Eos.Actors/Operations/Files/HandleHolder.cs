@@ -10,8 +10,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Who has a file open, and how it is to be stored. It travels in the handle's capability, so that any gateway can
-/// judge a commit days later, when the credential that the holder has shown is long over.
+/// The identity that holds a file open, and the options for storing it. It is part of the handle's capability, so that
+/// any gateway can authorize a commit days later, after the holder's credentials have expired.
 /// </summary>
 internal sealed record HandleHolder(VirtualIdentity Who)
 {
@@ -49,7 +49,7 @@ internal sealed record HandleHolder(VirtualIdentity Who)
 
     public bool Overwrites { get; init; }
 
-    /// <summary>What had the name at the open; null: no file.</summary>
+    /// <summary>The file that had the name at the time of the open, or null.</summary>
     public FileId? Replaces { get; init; }
 
     public uint? Mode { get; init; }
@@ -58,15 +58,15 @@ internal sealed record HandleHolder(VirtualIdentity Who)
 
     public string Write() => Base64Url.EncodeToString(Codec.Encode(this));
 
-    /// <summary>The terms of a client's upload or update whose bytes go straight to their places.</summary>
+    /// <summary>Returns the handle options for a write whose data goes directly to its filesystems.</summary>
     public static HandleTerms Direct(VirtualIdentity who) =>
         new(new HandleHolder(who).Write(), IsAllOrNothing: true, IsNew: false) { IsDirect = true };
 
     public static HandleHolder Read(HandleTerms terms) => Codec.Decode(Base64Url.DecodeFromChars(terms.Holder));
 
     /// <summary>
-    /// For whom a data server asks. What comes through an endpoint is refused: there an expired capability counts for
-    /// nothing.
+    /// Returns the identity on whose behalf a data server sends a request. Requests through a client endpoint are
+    /// rejected, because an expired capability is not valid there.
     /// </summary>
     public static Mapped Identify(HandleProtocol.IForHolder request, CapabilityKeys keys)
     {

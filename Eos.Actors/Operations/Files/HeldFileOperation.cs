@@ -8,10 +8,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Finds an open file by its number, wherever it was renamed to. The way there is gone as root: the holder went it
-/// when he opened the file.
+/// Finds an open file by id, even after a rename. The path is resolved as root, because the holder's access was checked
+/// at the open.
 /// </summary>
-/// <param name="opened">The capability by which the file was opened.</param>
+/// <param name="opened">The capability with which the file was opened.</param>
 internal abstract class HeldFileOperation(Head head, Capability opened, OperationFacts facts)
     : Operation(head, Finder, facts)
 {
@@ -23,7 +23,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 
     protected Refused Gone => Refuse(Errno.NoEntry, $"{Named}: the file was removed or replaced while it was open");
 
-    /// <returns>What <paramref name="use"/> makes of the file and its real path; null: the file is gone.</returns>
+    /// <summary>Calls <paramref name="use"/> with the file and its real path; null if the file is gone.</summary>
     protected async Task<IFinal?> WithFileAsync(FileId file, Func<EosPath, DirectoryProtocol.Found, Task<IFinal>> use)
     {
         if (await TryAsync(Named) is { } answer)
@@ -41,7 +41,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
         }
     }
 
-    /// <summary>Opens the newest generation to change it, or to read it.</summary>
+    /// <summary>Opens the latest generation of the file for updating or reading.</summary>
     protected Task<IFinal> UpdateAsync(HeldFile held) =>
         new OpenUpdateOperation(new OpenUpdate(Head, held.Path.ToString()), Finder, Facts) { Held = held }.RunAsync(
             Context
@@ -55,16 +55,16 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
             : null;
 }
 
-/// <summary>An open file as it was found again.</summary>
-/// <param name="Head">The filesystem that is to take the bytes; null: any.</param>
+/// <summary>The current location and entry of an open file.</summary>
+/// <param name="Head">The filesystem that should receive the data, or null for any.</param>
 internal sealed record HeldFile(VirtualIdentity Holder, EosPath Path, DirectoryProtocol.Found Found, FsId? Head)
 {
     /// <summary>The path for logs and errors.</summary>
     public EosPath Named { get; init; } = Path;
 
-    /// <summary>It is only to be read.</summary>
+    /// <summary>Whether the file is opened only for reading.</summary>
     public bool IsLook { get; init; }
 
-    /// <summary>Of the changes in a draft; null: the holder sends them himself.</summary>
+    /// <summary>The time of the changes in a draft, or null if the holder sends the changes directly.</summary>
     public Instant? Modified { get; init; }
 }

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Renews leases. They need no right: their holder learns only that something has changed.</summary>
+/// <summary>Renews leases. This needs no permission, because a lease reveals only that something has changed.</summary>
 internal sealed class LeaseOperation(Renew request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

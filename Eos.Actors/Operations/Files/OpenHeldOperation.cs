@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opens one transfer for a client that holds a file open. His rights were judged when he opened it; he must be the
-/// same user.
+/// Opens one transfer for a client that holds a file open. Permissions were checked at the open, so the caller must be
+/// the same user.
 /// </summary>
 internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, VirtualIdentity who, OperationFacts facts)
     : HeldFileOperation(request.Head, SignedCapability.Peek(request.Capability)!, facts)
@@ -33,7 +33,7 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
         return await new OpenReadOperation(open, who, Facts) { Held = held }.RunAsync(Context);
     }
 
-    /// <summary>A file may be open for longer than its capability counts, and while the keys are changed.</summary>
+    /// <summary>Verifies the signature only, as an open file may outlast its capability and a key rotation.</summary>
     private bool IsSignedHere() =>
         Facts.SigningKeys() is { } keys
         && SignedCapability.Open(request.Capability, keys, Instant.Epoch).Capability is not null;

@@ -13,7 +13,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>What opening for writing and for reading have in common.</summary>
+/// <summary>The base class of operations that open a file for reading or writing.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFacts facts) : Operation(head, who, facts)
 {
@@ -21,25 +21,25 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
 
     private readonly Head _head = head;
 
-    /// <summary>The size up to which a mount's file is stored, whatever the quota says by now.</summary>
+    /// <summary>The size up to which a mount's file is stored regardless of the current quota, in bytes.</summary>
     internal ulong Granted { get; init; }
 
-    /// <summary>Filesystems that this request has found out to refuse connections.</summary>
+    /// <summary>The filesystems that refused connections during this request.</summary>
     protected ImmutableHashSet<FsId> Lost { get; private set; } = [];
 
-    /// <summary>Those, and what this node has lost a moment ago: they may be back soon.</summary>
+    /// <summary><see cref="Lost"/> plus the filesystems that just went offline and may be back soon.</summary>
     protected IEnumerable<FsId> JustLost =>
         Lost.Union(ViewRules.JustLost(Facts.View(), Facts.Now, Facts.Settings.LossPatience));
 
-    /// <summary>Filesystems of drained nodes that are down. Who needs them waits, since they will return.</summary>
+    /// <summary>The filesystems of drained nodes that are down. They will return, so clients wait for them.</summary>
     private protected IEnumerable<FsId> Restarting =>
         ViewRules.Drained(Facts.View()).Where(fs => Facts.Places.PresenceOf(fs) == Presence.Away);
 
-    /// <summary>Whether one of those that the open has missed serves by now: the client's next try finds it.</summary>
+    /// <summary>Checks whether a filesystem that the open missed is now online, so that a retry will find it.</summary>
     private protected bool HasReturned(IEnumerable<FsId> missed) =>
         missed.Except(Lost).Any(fs => Facts.Places.PresenceOf(fs) == Presence.Online);
 
-    /// <summary>Whether one of them refuses connections: then <see cref="Lost"/> has it.</summary>
+    /// <summary>Checks whether any filesystem refuses connections, and adds those to <see cref="Lost"/>.</summary>
     protected async Task<bool> HasLostAsync(ImmutableArray<FsId> filesystems)
     {
         var places = ViewRules.RemotePlaces(Facts.View(), filesystems);
@@ -48,11 +48,11 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         return filesystems.Any(Lost.Contains);
     }
 
-    /// <summary>The events of who opens a file; null: there are none.</summary>
+    /// <summary>Returns the workflow events for the opening user, or null if workflows are off.</summary>
     private protected WorkflowEvents? EventsOf(VirtualIdentity who, RequestOptions options) =>
         WorkflowEvents.For(_head, who, options.Workflow, Facts, Context);
 
-    /// <summary>What data servers know of who opens a file, and whether they tell of its close.</summary>
+    /// <summary>Returns the client info for data servers, including whether they must report the close.</summary>
     private protected async Task<TransferClient> ClientOfAsync(
         VirtualIdentity who,
         RequestOptions options,
@@ -71,7 +71,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         };
     }
 
-    /// <summary>A checksum that the client says is compared with the file's own: it must be of that type.</summary>
+    /// <summary>Checks that a client-supplied checksum has the same type as the file's checksum.</summary>
     private protected static Refusal? ValidateChecksumType(RequestOptions options, LayoutChoice choice) =>
         options.ChecksumType is { } type && type != choice.Checksum
             ? new Refusal(
@@ -82,7 +82,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
             ? new Refusal(Errno.Invalid, "the file's layout has no checksum")
         : null;
 
-    /// <summary>How the bytes go, by the I/O policies of space, directory and client.</summary>
+    /// <summary>Returns the bandwidth and sync mode from the I/O policies of space, directory and client.</summary>
     protected CapabilityPace Pace(
         string space,
         ImmutableSortedDictionary<string, string> attributes,

@@ -14,8 +14,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opening for reading: the right to read is the directory's; the nearest replica that is online serves, the others
-/// stand behind it.
+/// Opens a file for reading. The directory's rules decide access. The nearest online replica serves the read, with the
+/// others as fallbacks.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, OperationFacts facts)
@@ -23,10 +23,10 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
 {
     private const string ImplicitRequest = "eos:implicit-prepare";
 
-    /// <summary>The file is open already; null: it is found by its path, and rights are judged.</summary>
+    /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
 
-    /// <summary>Nobody may ever read the file, so it is refused if its open would have any effect.</summary>
+    /// <summary>Whether this is a speculative open, which is rejected if it would have any side effect.</summary>
     internal bool IsPrefetch { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -49,7 +49,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             : await OpenAsync(path, real, found, options);
     }
 
-    /// <param name="real">The same path without symbolic links.</param>
+    /// <param name="real">The path with symbolic links resolved.</param>
     private async Task<IFinal> OpenAsync(
         EosPath path,
         EosPath real,
@@ -124,7 +124,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         };
     }
 
-    /// <summary>The reader is refused. Unless it has come by HTTP, the file is brought back for its next try.</summary>
+    /// <summary>Rejects the read of an offline file and, except over HTTP, stages the file for a retry.</summary>
     private async Task<IFinal> StageAsync(EosPath file)
     {
         var stage = new WorkflowProtocol.Prepare(request.Head, file.ToString(), TapeStep.Stage, ImplicitRequest);
@@ -140,8 +140,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     }
 
     /// <summary>
-    /// Has the time of access written down, where it is wanted and old; not while changes are stalled. Nobody waits for
-    /// it, and it may be lost.
+    /// Updates the access time if it is tracked and stale, unless writes are stalled. The update is not awaited and may
+    /// be lost.
     /// </summary>
     private void NoteAccess(DirectoryProtocol.Found found, FileEntry file)
     {
@@ -156,7 +156,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         );
     }
 
-    /// <returns>Null: the time of access is not recorded, or is recent enough.</returns>
+    /// <summary>Returns the access time resolution, or null if the time is not tracked or is recent enough.</summary>
     private TimeSpan? FindDueResolution(DirectoryProtocol.Found found, FileRecord file)
     {
         var attributes = AttributeRules.Effective(Caller, found.Self);
@@ -169,14 +169,14 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             : null;
     }
 
-    /// <summary>What the client does not want to read from.</summary>
+    /// <summary>Returns the filesystems that the client has excluded from the read.</summary>
     private ImmutableArray<FsId> Excluded(FileRecord file, RequestOptions options)
     {
         var unwanted = file.Content.Locations.Where(fs => options.Forced is { } only && fs != only);
         return [.. request.Excluded, .. options.Excluded, .. unwanted];
     }
 
-    /// <summary>Filesystems that serve the file, best first.</summary>
+    /// <summary>Returns the filesystems that can serve the file, best first.</summary>
     private ImmutableArray<FsId> Holders(FileRecord file, RequestOptions options)
     {
         var excluded = Excluded(file, options);
@@ -189,7 +189,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         return HasNoBytes(file) ? [.. ordered.Take(1)] : ordered;
     }
 
-    /// <summary>As after `touch`. Any filesystem serves such a file, by a capability that names no open.</summary>
+    /// <summary>Checks for an empty file without replicas, which any filesystem serves without an open id.</summary>
     private static bool HasNoBytes(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true };
 
     private IFinal RedirectTo(

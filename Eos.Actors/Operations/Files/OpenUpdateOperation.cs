@@ -12,17 +12,17 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opening a file whose bytes are changed in place. The replicas that serve change together; those that are left behind
-/// are given up with the commit, and made again. The directory hears of a handle only when it commits.
+/// Opens a file for an in-place update. All available replicas change together; the others are dropped at the commit
+/// and recreated. For a handle, the directory stores nothing until a commit.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
-    /// <summary>A client waits for a new replica of a file up to this size.</summary>
+    /// <summary>The max file size for which a client waits for a new replica, in bytes.</summary>
     private const ulong SoonCopied = 64 << 20;
 
-    /// <summary>The file is open already; null: it is found by its path, and rights are judged.</summary>
+    /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
 
     private VirtualIdentity Writer => Held?.Holder ?? Who;
@@ -37,14 +37,14 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        // Only a mount says when it has written.
+        // Only a mount sends a modification time.
         var judged = request.Modified is null ? found.Entry : PosixRules.AsOpened(Caller, found.Entry);
         return AccessRules.Check(Caller, found.Self, Intent.Update, judged) is { } denied
             ? Refuse(denied, path)
             : await OpenAsync(path, real, found);
     }
 
-    /// <param name="real">The same path without symbolic links.</param>
+    /// <param name="real">The path with symbolic links resolved.</param>
     private async Task<IFinal> OpenAsync(EosPath path, EosPath real, DirectoryProtocol.Found found)
     {
         if (found.Entry is ChildEntry or FileEntry { File.IsLink: true })
@@ -145,10 +145,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         ));
         if (gone is not null)
             return gone;
-        // a service has changed its places or its layout since the lookup: the client's next try finds them
+        // A service has changed the locations or layout since the lookup; the client's retry will use them.
         if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
             return new Unknown(Op, $"{path}: it has changed just now");
-        // a repetition gets the open of its first try, which can't commit to a replica that was made since
+        // A retry gets the open of the first attempt, which cannot commit to a replica created since.
         if (reply is DirectoryProtocol.FileOpened first && capability.Locations.Except(first.Open.Plan.Locations).Any())
             return Refuse(Errno.Busy, $"{path}: its replicas have moved while it was being opened");
         return reply is DirectoryProtocol.FileOpened opened
@@ -159,7 +159,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             : Refuse(reply, path);
     }
 
-    /// <summary>Copies on these filesystems can't change. An update replaces them like those that are lost.</summary>
+    /// <summary>Returns the file's read-only filesystems, whose copies an update replaces like lost ones.</summary>
     private ImmutableArray<FsId> MountedReadOnly(Content content)
     {
         var filesystems = Facts.View().Filesystems;
@@ -175,8 +175,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
 
     /// <summary>
-    /// Leaves out the places on drained nodes, which may stop in the middle of the change. They stay in if too few
-    /// others are there or can be made soon. Null: another is being made.
+    /// Excludes locations on drained nodes, which may stop during the update, unless too few others exist or can be
+    /// created soon. Returns null while a replacement is being created.
     /// </summary>
     private async Task<ImmutableArray<ReplicaPlace>?> SpareDrainedAsync(
         EosPath real,
@@ -197,7 +197,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         return await ReplaceLostAsync(real, drained) is Arranged { Work.IsEmpty: false } ? null : serving;
     }
 
-    /// <summary>The client waits while places may only be unknown here, or away for a moment. Null: they do.</summary>
+    /// <summary>Returns null if enough copies are online; transient shortages make the client retry.</summary>
     private async Task<IFinal?> ValidatePlacesAsync(
         EosPath path,
         EosPath real,
@@ -229,23 +229,23 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
                 : Refuse(Errno.TryAgain, text);
         }
         if (request.Opening != Opening.Transfer)
-            return null; // its first commit waits for them
+            return null; // The handle's first commit waits for the new copies.
         return content.Size <= SoonCopied || isRestarting
             ? new Unknown(Op, text)
             : Refuse(Errno.Busy, $"{text}; others are being made");
     }
 
-    /// <summary>No copy was ordered, which is not always for want of a place.</summary>
+    /// <summary>Checks whether a retry may succeed after no copy was ordered; space is not the only cause.</summary>
     private bool IsWorthAnotherTry(IFinal? replacing, LayoutId layout, int least) =>
         replacing switch
         {
-            Arranged => layout.Stripes >= least, // it has all its places by now: the copy of an earlier try is there
+            Arranged => layout.Stripes >= least, // An earlier attempt's copy has completed the file's locations.
             Refused => JustLost.Any(),
             _ => replacing is Unknown,
         };
 
-    /// <summary>Looks at the file again, and orders copies in place of those that do not serve.</summary>
-    /// <param name="drained">Filesystems that count as lost, although they may serve.</param>
+    /// <summary>Reads the file again, and orders copies to replace the unavailable ones.</summary>
+    /// <param name="drained">Filesystems to treat as lost even if they are online.</param>
     private Task<IFinal> ReplaceLostAsync(EosPath file, ImmutableArray<FsId> drained)
     {
         var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true)
@@ -259,7 +259,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         }.RunAsync(Context);
     }
 
-    /// <summary>The replicas that serve. The first takes the bytes: the same for all handles of a file.</summary>
+    /// <summary>Returns the available replicas, head first. All handles of a file get the same head.</summary>
     private async Task<ImmutableArray<ReplicaPlace>> ArrangeAsync(FileRecord file)
     {
         var locations = file.Content.Locations;

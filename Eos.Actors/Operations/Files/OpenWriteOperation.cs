@@ -14,20 +14,20 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opening for writing: a place is chosen, the directory stores the open, the client is sent to the head filesystem
-/// with a capability.
+/// Opens a file for writing: chooses filesystems, stores the open in the directory, and redirects the client to the
+/// head filesystem with a capability.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
-    /// <summary>When the bytes of a draft were written; null: a client sends them.</summary>
+    /// <summary>The time at which a draft's data was written, or null if a client sends the data.</summary>
     internal Instant? Modified { get; init; }
 
-    /// <summary>The filesystems that take the bytes, without room reserved for them; empty: any with room.</summary>
+    /// <summary>The filesystems that must take the data, with no space reserved; empty to choose freely.</summary>
     internal ImmutableArray<FsId> InPlace { get; init; } = [];
 
-    /// <summary>The file that it continues, if the caller has that open; null: permissions are checked.</summary>
+    /// <summary>The file being continued, if the caller has it open; if null, permissions are checked.</summary>
     internal FileRecord? Held { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -72,9 +72,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             : new Done(Op);
     }
 
-    /// <summary>Through symbolic links to the file that they lead to; one that is not there is made.</summary>
-    /// <param name="links">Links that were followed to get to this path.</param>
-    /// <param name="mustExist">The last of them was a hard link.</param>
+    /// <summary>Opens the path, following symbolic links and creating a missing target.</summary>
+    /// <param name="links">The number of links already followed.</param>
+    /// <param name="mustExist">Whether the last link followed was a hard link.</param>
     private async Task<IFinal> OpenAsync(EosPath path, RequestOptions options, int links = 0, bool mustExist = false)
     {
         var (directory, missing) = await KnowEffectiveAsync(path.Parent, links);
@@ -104,7 +104,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             replaces: Overwrites && versions <= 0 && bucket is not { IsEnabled: true },
             await MeasurePartsAsync(directory, choice.Layout)
         );
-        // A user who is over quota can still shrink a file. A version of it stays, so then it must become empty.
+        // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
         var stored = Held?.Content.Size ?? 0;
         var unchanged = Math.Max(Granted, stored) - (versions > 0 || bucket is { IsEnabled: true } ? stored : 0);
         if (exceeded is not null && (Held is null || request.Size > unchanged))
@@ -151,7 +151,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             : Refuse(reply, path);
     }
 
-    /// <summary>What the caller's parts of the file use. They are removed when it is stored.</summary>
+    /// <summary>Returns the usage of the caller's upload parts, which are removed when the file is stored.</summary>
     private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout) =>
         request.Parts.Length > 0
         && await FindAsync(EosPath.OfOwn(request.Parts))
@@ -162,18 +162,18 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             ? new(counts.Files, counts.Bytes, layout.PhysicalOf(counts.Bytes), 0, 0)
             : default;
 
-    /// <summary>The client says that few bytes come, and they go straight to their places.</summary>
+    /// <summary>Checks whether the client announced a small file whose data goes directly to its filesystems.</summary>
     private bool IsSmall(RequestOptions options) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= Capability.SmallBytes
         && (request.Opening == Opening.Transfer || Modified is not null)
         && Facts.Format >= Levels.OfPacks
         && FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
-    /// <summary>They travel in the capability.</summary>
+    /// <summary>Checks whether the attributes are small enough to be carried in the capability.</summary>
     private static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.Sum(one => one.Key.Length + one.Value.Length) <= 512;
 
-    /// <summary>Filesystems that could take the file may only be unknown here, or away for a moment.</summary>
+    /// <summary>Checks whether suitable filesystems may only be unknown to this node or briefly offline.</summary>
     private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
         refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
         && (
@@ -182,7 +182,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             || (refusal.Why != Errno.NoSpace && Restarting.Any())
         );
 
-    /// <summary>Causes the event of a new file. If its action fails, the open is given up.</summary>
+    /// <summary>Fires the create event, and abandons the open if its action fails.</summary>
     private async Task<IFinal?> AnnounceAsync(
         EosPath real,
         DirectoryRecord directory,
@@ -200,7 +200,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return failure;
     }
 
-    /// <summary>A size or a checksum that is announced can only be met by all.</summary>
+    /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
     private async Task<HandleTerms> AgreeAsync(EosPath path, RequestOptions options)
     {
         if (request.Opening is Opening.Transfer or Opening.Join)
@@ -223,7 +223,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: replaced is null);
     }
 
-    /// <summary>With numbers for the file, and for the directory of its versions.</summary>
+    /// <summary>Builds the open plan, allocating ids for the file and its version directory.</summary>
     private async Task<DirectoryProtocol.OpenPlan> PlanAsync(
         LayoutChoice choice,
         ImmutableArray<FsId> chosen,
@@ -254,7 +254,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         };
     }
 
-    /// <summary>What a file's owner may have in its place, in bytes on disks, if another user continues it.</summary>
+    /// <summary>Returns the owner's remaining quota for a file another user continues, in physical bytes.</summary>
     private async Task<ulong?> AskLeftOfOwnerAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
         if (
@@ -275,7 +275,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             ? new Refusal(Errno.Invalid, $"{target} bytes were announced by eos.targetsize, {size} come")
             : null;
 
-    /// <summary>How client, space and directory want the file stored, and filesystems for it.</summary>
+    /// <summary>Chooses the layout, from client, space and directory settings, and the filesystems.</summary>
     private (LayoutChoice Choice, ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
         DirectoryRecord directory,
         RequestOptions options
@@ -313,7 +313,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: bytesAreHere), full);
     }
 
-    /// <summary>All replicas among the filesystems that the client has named; else none.</summary>
+    /// <summary>Places all replicas on filesystems that the client named, or returns none if that fails.</summary>
     private ImmutableArray<FsId> ChooseBeside(LayoutChoice choice, PlacementRequest wanted)
     {
         if (request.Beside.IsEmpty || choice.Layout.IsCoded)

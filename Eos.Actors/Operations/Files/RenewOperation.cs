@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Tells the directory that a file is still open. Bans were judged before it runs.</summary>
+/// <summary>Notifies the directory that a file is still open. Bans are checked before this operation runs.</summary>
 internal sealed class RenewOperation(HandleProtocol.Renew request, VirtualIdentity who, OperationFacts facts)
     : HeldFileOperation(request.Head, SignedCapability.Peek(request.Capability)!, facts)
 {
@@ -22,7 +22,7 @@ internal sealed class RenewOperation(HandleProtocol.Renew request, VirtualIdenti
         return reply is DirectoryProtocol.Found ? new Done(Op) : Refuse(reply, real);
     }
 
-    /// <summary>Asks in the holder's own name: the directory judges him again.</summary>
+    /// <summary>Renews an open as its holder, so that the directory checks permissions again.</summary>
     private sealed class Holder(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
         : DirectoryClient(head, who, facts, context)
     {

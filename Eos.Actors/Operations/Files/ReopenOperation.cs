@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Opens the newest generation of a file for the commit of a draft, or the name for a whole one.</summary>
+/// <summary>Opens a file's latest generation to commit a draft, or its name to store the whole draft.</summary>
 internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIdentity who, OperationFacts facts)
     : HeldFileOperation(request.Head, SignedCapability.Peek(request.Capability)!, facts)
 {

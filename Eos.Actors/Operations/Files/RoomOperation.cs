@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`statfs`: the quota of whoever would own a new file in a directory.</summary>
+/// <summary>Answers <c>statfs</c> with the quota of the user who would own a new file in a directory.</summary>
 internal sealed class RoomOperation(AskRoom request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Answers whether the caller may upload to a path, and opens nothing.</summary>
+/// <summary>Checks whether the caller may upload to a path, without opening anything.</summary>
 internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

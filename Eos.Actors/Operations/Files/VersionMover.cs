@@ -7,14 +7,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Gives the versions of one name to another. It acts as root, because its caller has checked the permissions for both
+/// Moves a file's versions to another name. It acts as root, because the caller has checked the permissions for both
 /// files.
 /// </summary>
 internal sealed class VersionMover(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
-    /// <summary>Versions that the other name has already stay, as many as its directory keeps.</summary>
-    /// <param name="to">The new path of the file, which lies in <paramref name="target"/>.</param>
+    /// <summary>Merges the versions with any that the new name has, up to its directory's version limit.</summary>
+    /// <param name="to">The file's new path, in <paramref name="target"/>.</param>
     public async Task MoveAsync(DirectoryId source, string name, DirectoryId target, EosPath to)
     {
         var order = new MoveOrder(

@@ -9,11 +9,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Removes versions that are too many; with none left to keep, their directory goes too. Also a part of other
-/// operations.
+/// Removes excess versions, and the version directory if none are to be kept. Other operations use it too.
 /// </summary>
-/// <param name="versions">The version directory. One that is not there has nothing to remove.</param>
-/// <param name="keep">Null: as the directory above says.</param>
+/// <param name="versions">The version directory, which need not exist.</param>
+/// <param name="keep">The number to keep, or null for the parent directory's setting.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PurgeVersionsOperation(
     Head head,
@@ -55,8 +54,7 @@ public sealed class PurgeVersionsOperation(
         return removed is Refused { Why: not Errno.NoEntry } refused ? refused with { Op = Op } : new Done(Op);
     }
 
-    /// <summary>Reads all versions.</summary>
-    /// <returns>Their directory. Null: it is not there.</returns>
+    /// <summary>Reads all versions. Returns their directory, or null if it does not exist.</summary>
     private async Task<Result<DirectoryId?>> ReadAsync(List<FileEntry> all)
     {
         var directory = default(DirectoryId?);
@@ -81,7 +79,7 @@ public sealed class PurgeVersionsOperation(
     }
 }
 
-/// <summary>`file purge`: the versions of one file.</summary>
+/// <summary>Runs <c>file purge</c>, which removes versions of one file.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PurgeFileOperation(
     Administer request,
@@ -112,7 +110,7 @@ public sealed class PurgeFileOperation(
     }
 }
 
-/// <summary>`file versions PATH VERSION`: a version becomes the file, and the file a version.</summary>
+/// <summary>Runs <c>file versions PATH VERSION</c>, which swaps a file with one of its versions.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GrabVersionOperation(
     Administer request,
@@ -169,8 +167,8 @@ public sealed class GrabVersionOperation(
     }
 }
 
-/// <summary>`file touch -l` and `-u`: a lock of the caller's program on a file.</summary>
-/// <param name="audience">Null: takes it away.</param>
+/// <summary>Runs <c>file touch -l</c> and <c>-u</c>, which lock or unlock a file for an application.</summary>
+/// <param name="audience">The lock's audience, or null to remove the lock.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LockOperation(
     Administer request,

@@ -10,15 +10,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Stores a file again, in another layout or at other places. The old copies serve until all new ones are stored and
-/// have the file's checksum. What is done already is no failure.
+/// Rewrites a file in another layout or at other locations. The old copies stay in use until all new ones are stored
+/// with the file's checksum. A conversion that is already done counts as a success.
 /// </summary>
 internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart start) : JobOperation(item, start)
 {
-    /// <summary>The job is only for a file that is still in this group, and the file keeps its layout.</summary>
+    /// <summary>The group to move the file out of, keeping its layout; files elsewhere are skipped.</summary>
     public string? Leaves { get; init; }
 
-    /// <summary>The groups that may take the file; empty: any.</summary>
+    /// <summary>The allowed target groups; empty allows any.</summary>
     public ImmutableHashSet<string> Groups { get; init; } = [];
 
     protected override async Task<IFinal> RunAsync()
@@ -37,7 +37,7 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         return Ended(full ?? await ConvertAsync(found, health, layout, places));
     }
 
-    /// <summary>A queued job is also done only if the bytes were written since: it may ask for a rewrite.</summary>
+    /// <summary>Checks whether the work is done. A queued job may be a rewrite, so it needs newer data too.</summary>
     private bool IsDone(FileRecord file, FileHealth health, LayoutId layout)
     {
         if (Leaves is not null)
@@ -67,7 +67,7 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         if (refusal is null)
             return (places, null);
 
-        // it passes if filesystems only are down, or still delete earlier bytes
+        // The failure is transient if filesystems are only offline or still deleting old copies.
         var later = candidates.ConvertAll(candidate =>
             candidate with
             {
@@ -100,7 +100,7 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         var order = OrderFor(places[0], OrderKind.Convert, found, SourcesOf(health, null)) with { Target = target };
         var failure = await RunOrderAsync(order, layout.PhysicalOf(file.Content.Size));
 
-        // the open has booked quota
+        // Abandon the open to release the quota that it has reserved.
         if (failure is not null)
             Context.TellDirectory(new FstProtocol.AbandonOpen(found.Parent, Facts.NewOp(), open, file.Id));
         return failure;

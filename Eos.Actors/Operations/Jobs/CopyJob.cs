@@ -5,13 +5,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>
-/// Copies or moves the replica or stripe of one filesystem to another. What is done already is no failure.
-/// </summary>
+/// <summary>Copies or moves a replica or stripe to another filesystem. Work already done counts as a success.</summary>
 internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool moves, JobStart start)
     : JobOperation(item, start)
 {
-    /// <summary>A move that would weaken the file, or meets one that is not healthy, is left undone.</summary>
+    /// <summary>Whether to skip the move if the file is not healthy or would become less fault-tolerant.</summary>
     public bool IsOptional { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -34,7 +32,7 @@ internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool mo
         if (places.PresenceOf(source) != Presence.Online || places.PresenceOf(target) != Presence.Online)
             return Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {source} or {target} is offline"));
 
-        // a stripe is stored once
+        // A stripe is stored only once, so it is always moved.
         return Ended(await CopyAsync(found, health, target, moves || content.Layout.IsCoded ? source : null));
     }
 }

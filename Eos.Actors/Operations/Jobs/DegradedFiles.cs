@@ -4,12 +4,12 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>Where files that are not healthy are found without a walk, and which source counts each. Pure.</summary>
+/// <summary>Defines where unhealthy files are found without a walk, and which source counts each file.</summary>
 internal static class DegradedFiles
 {
     public static readonly FileSource Damaged = new FileSource.Findings();
 
-    /// <param name="absent">The filesystems that do not serve.</param>
+    /// <param name="absent">The filesystems that are unavailable.</param>
     public static IEnumerable<FileSource> Sources(IEnumerable<FsId> absent) =>
         [.. absent.Order().Select(FileSource.OnFilesystem), Damaged, FileSource.Degraded, FileSource.Crowded];
 
@@ -21,8 +21,8 @@ internal static class DegradedFiles
             _ => ServiceRows.Findings,
         };
 
-    /// <summary>The health of a file, if it is not healthy and this is the first of its sources; else null.</summary>
-    /// <param name="source">Null: whichever.</param>
+    /// <summary>Returns a file's health if it is unhealthy and this is its first source, otherwise null.</summary>
+    /// <param name="source">The source, or null for any.</param>
     public static FileHealth? Judge(FileSource? source, SourceItem item, Places places)
     {
         if (item.Entry is not { File.Content: var content })
@@ -37,6 +37,6 @@ internal static class DegradedFiles
         return health.State != FileState.Healthy && (source ?? first) == first ? health : null;
     }
 
-    /// <summary>As `eos health` and the counts of its service say it.</summary>
+    /// <summary>Returns the state's name as used by <c>eos health</c> and its service's counters.</summary>
     public static string StateName(FileState state) => state.ToString().ToLowerInvariant();
 }

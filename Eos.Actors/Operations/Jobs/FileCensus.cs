@@ -6,20 +6,20 @@ using Counts = System.Collections.Immutable.ImmutableSortedDictionary<string, lo
 namespace Eos.Operations;
 
 /// <summary>
-/// Counts the files that absent filesystems affect in an instance without indexes, by walking the tree. Each health
-/// report takes one bounded step, and no directory is woken. Thread-safe.
+/// Counts the files affected by unavailable filesystems in an instance without indexes, by walking the tree. Each
+/// health report runs one bounded step, without loading directories. Thread-safe.
 /// </summary>
 internal sealed class FileCensus
 {
     private const int PagesPerStep = 200,
         EntriesPerStep = 20_000;
 
-    /// <summary>The pause after a walk is this for each of its steps, but for the first.</summary>
+    /// <summary>The pause after a walk, per step beyond the first.</summary>
     private static readonly TimeSpan PausePerStep = TimeSpan.FromMinutes(1);
 
     private Walk? _walk;
 
-    /// <summary>The files by state. They are those of the last complete walk, or else those seen so far.</summary>
+    /// <summary>Runs a step. Returns file counts by state from the last complete walk, or the current one.</summary>
     public async Task<(Counts Counts, bool IsComplete)> StepAsync(
         IOperationContext context,
         OperationFacts facts,
@@ -63,14 +63,14 @@ internal sealed class FileCensus
         return walk with { Pending = pending, Seen = counts.ToImmutable(), Steps = walk.Steps + 1 };
     }
 
-    /// <param name="Absent">The filesystems that were absent when the walk began.</param>
+    /// <param name="Absent">The filesystems that were unavailable when the walk began.</param>
     private sealed record Walk(ImmutableArray<FsId> Absent)
     {
         public ImmutableStack<NamespaceIndex.Spot> Pending { get; init; } = [new(DirectoryId.Root, "")];
         public Counts Seen { get; init; } = Counts.Empty;
         public int Steps { get; init; }
 
-        /// <summary>The counts of the last complete walk; null: there was none.</summary>
+        /// <summary>The counts of the last complete walk, or null if there was none.</summary>
         public Counts? Last { get; init; }
         public Instant NextAt { get; init; }
     }

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Takes away a row of a filesystem's index that has no file. The directory knows whether it is a ghost.
+/// Removes a row without a file from a filesystem's index. The directory verifies that the file is missing.
 /// </summary>
 internal sealed class GhostJob(SourceItem item, FsId fs, JobStart start) : JobOperation(item, start)
 {

@@ -7,15 +7,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>
-/// What the jobs of services have in common: one file, found by its number, and orders about its copies.
-/// </summary>
+/// <summary>The base class of service jobs, which find one file by id and send orders about its copies.</summary>
 internal abstract class JobOperation(SourceItem item, JobStart start)
     : ReplicaOperation(start.Head, RecycleBin.Keeper, start.Facts)
 {
-    /// <summary>
-    /// A writer that has died keeps its open for a day. A repair waits for it briefly, a move longer.
-    /// </summary>
+    /// <summary>How long a repair and a move wait for a writer, since a crashed writer's open lasts a day.</summary>
     protected static readonly TimeSpan RepairYield = TimeSpan.FromSeconds(30),
         MoveYield = TimeSpan.FromMinutes(10);
 
@@ -25,14 +21,14 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
 
     protected Places Places => Facts.Places with { Overdue = start.Terms.Overdue };
 
-    /// <summary>Bytes that the job has had written.</summary>
+    /// <summary>The number of bytes written for this job.</summary>
     protected ulong Written { get; set; }
 
     private protected override bool IsBackground => start.Terms.Lease > TimeSpan.Zero;
 
     private protected override ulong Bandwidth => start.Terms.Bandwidth;
 
-    /// <summary>The file as it is now; null: it has no name any more.</summary>
+    /// <summary>Returns the file's current entry, or null if it was removed.</summary>
     protected async Task<FoundFile?> FindAsync()
     {
         if (await LookAsync() is { } found)
@@ -53,7 +49,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
             Lease = start.Terms.Lease,
         };
 
-    /// <returns>Null: it is done.</returns>
+    /// <summary>Runs an order. Returns the error, or null on success.</summary>
     protected async Task<Refusal?> RunOrderAsync(ReplicaOrder order, ulong bytes)
     {
         var result = (await Context.OrderAsync([order]))[0];
@@ -64,7 +60,9 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
         return null;
     }
 
-    /// <summary>Has a copy made, which counts only if the file still has the places that were judged.</summary>
+    /// <summary>
+    /// Orders a copy, which is accepted only if the file's locations have not changed since the check.
+    /// </summary>
     protected Task<Refusal?> CopyAsync(FoundFile found, FileHealth health, FsId target, FsId? replaces)
     {
         var content = found.Record.Content;
@@ -80,11 +78,11 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     }
 
     /// <summary>
-    /// The places to read from. They take turns by file, and the one that is given up comes last. Bad stripes are
-    /// named too: their sound blocks help, and their records say which stripes are not missing. So are bad replicas
-    /// if none is good.
+    /// Returns the locations to read from, rotated per file, with the one being dropped last. Damaged stripes are
+    /// included, as their intact blocks help and their records show which stripes exist; damaged replicas only if none
+    /// is intact.
     /// </summary>
-    /// <param name="reader">The node that reads them. Its own stripes come first, then those with data.</param>
+    /// <param name="reader">The reading node. Its own stripes come first, then data stripes.</param>
     protected IEnumerable<FsId> SourcesOf(FileHealth health, FsId? leaves, string reader = "")
     {
         var sound = health
@@ -98,14 +96,16 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
             : sound;
     }
 
-    /// <summary>A file that a filesystem does not find as it was ordered has changed: that passes.</summary>
+    /// <summary>
+    /// Converts a failed order to an error. A file that is not found has changed, so the error is transient.
+    /// </summary>
     protected static Refusal FailureOf(OrderResult result) =>
         new(
             result.Why is Errno.NoEntry or Errno.None ? Errno.TryAgain : result.Why,
             $"filesystem {result.Fs}: {result.Text}"
         );
 
-    /// <summary>Capabilities need the name alone, so nobody walks up to the root for a path.</summary>
+    /// <summary>Looks up the file by id. Capabilities need only the name, so the full path is not resolved.</summary>
     private async Task<FoundFile?> LookAsync()
     {
         if (_directory == default)

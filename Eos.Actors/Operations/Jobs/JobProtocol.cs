@@ -9,36 +9,36 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>On which terms a job runs.</summary>
-/// <param name="Token">Of the master's lease; 0: a command runs the job.</param>
-/// <param name="Lease">Filesystems give an order up that is not repeated for this long.</param>
-/// <param name="Overdue">Filesystems that have been away for longer than the grace time.</param>
+/// <summary>The options with which a job runs.</summary>
+/// <param name="Token">The fencing token of the master lease, or 0 if a command runs the job.</param>
+/// <param name="Lease">The time after which a filesystem abandons an order that is not renewed.</param>
+/// <param name="Overdue">The filesystems that have been offline for longer than the grace period.</param>
 internal sealed record JobTerms(ulong Token, TimeSpan Lease, IReadOnlySet<FsId> Overdue)
 {
-    /// <summary>A command's orders go on after its request, and it waits for no filesystem.</summary>
+    /// <summary>Options for a job run by a command: its orders never expire, and no filesystem is overdue.</summary>
     public static readonly JobTerms OfCommand = new(0, TimeSpan.Zero, ImmutableHashSet<FsId>.Empty);
 
-    /// <summary>Bytes a second of each transfer at most; 0: any number.</summary>
+    /// <summary>The max rate of each transfer, in bytes per second, or 0 for no limit.</summary>
     public ulong Bandwidth { get; init; }
 }
 
-/// <summary>What the operation of a job is made from.</summary>
+/// <summary>The arguments from which a job's operation is constructed.</summary>
 internal sealed record JobStart(Head Head, OperationFacts Facts, JobTerms Terms);
 
-/// <summary>How a job has ended. Never leaves the process.</summary>
-/// <param name="Failure">Null: the file is as the job wanted it, or gone.</param>
+/// <summary>The outcome of a job. Never serialized.</summary>
+/// <param name="Failure">The error, or null if the job succeeded or the file no longer exists.</param>
 internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSerializationVerificationNeeded
 {
-    /// <summary>Bytes that were written to disks.</summary>
+    /// <summary>The number of bytes written to disks.</summary>
     public ulong Bytes { get; init; }
 
-    /// <summary>What is wrong with the file's copies now; null: the job has not looked.</summary>
+    /// <summary>The remaining faults of the file's copies, or null if the job did not check them.</summary>
     public ImmutableArray<Finding>? Findings { get; init; }
 
-    /// <summary>What a copy without a row in the index is now; null: the job has not looked.</summary>
+    /// <summary>The current classification of an unindexed copy, or null if the job did not check it.</summary>
     public Stray? Stray { get; init; }
 
-    /// <summary>Whether a failure is likely to pass: the file is in use, or a server is away.</summary>
+    /// <summary>Checks whether an error is probably transient, such as a busy file or an offline server.</summary>
     public static bool MayPass(Errno why) =>
         why
             is Errno.Busy
@@ -49,9 +49,7 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
                 or Errno.NoNetwork
                 or Errno.Communication;
 
-    /// <summary>
-    /// The same of any operation. A report has one line, and then one for each thing that was left undone.
-    /// </summary>
+    /// <summary>Converts a response to a job result. A report fails if it lists leftovers after line one.</summary>
     public static JobResult Of(IFinal answer) =>
         answer switch
         {
@@ -70,20 +68,20 @@ internal sealed record SourceItem(FileId File, DirectoryId Directory, FileEntry?
 {
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
-    /// <summary>Of a source of copies without a row: what is known of it.</summary>
+    /// <summary>The unindexed copy, if the source lists such copies.</summary>
     public Stray? Stray { get; init; }
 
-    /// <summary>Of a queue: what was asked for.</summary>
+    /// <summary>The requested job, if the source is a queue.</summary>
     public StoredJob? Job { get; init; }
 
-    /// <summary>Of a walk that looks for attributes: the directory.</summary>
+    /// <summary>The directory, if the source is a walk that searches for attributes.</summary>
     public WalkedDirectory? Walked { get; init; }
 
-    /// <summary>Of a source of names: the name in the directory.</summary>
+    /// <summary>The entry's name in the directory, if the source lists names.</summary>
     public string Name { get; init; } = "";
 }
 
-/// <param name="Attributes">Those that count there, also of a linked directory and of the space.</param>
+/// <param name="Attributes">The effective attributes, including those of a linked directory and the space.</param>
 internal sealed record WalkedDirectory(
     EosPath Path,
     DirectoryRecord Record,
@@ -91,8 +89,8 @@ internal sealed record WalkedDirectory(
     bool IsEmpty
 );
 
-/// <summary>Some items of a source. Never leaves the process.</summary>
-/// <param name="Next">Where the source goes on; null: that was all.</param>
+/// <summary>One page of items from a file source. Never serialized.</summary>
+/// <param name="Next">The cursor of the next page, or null if this is the last page.</param>
 internal sealed record SourcePage(OpId Op, ImmutableArray<SourceItem> Items, byte[]? Next)
     : IFinal,
         INoSerializationVerificationNeeded;

@@ -5,11 +5,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Removes the file of an unfinished upload, or the directory of its parts, if nothing changes it.</summary>
-/// <param name="oldest">What has changed since then stays.</param>
+/// <summary>Removes the file or parts directory of an unfinished upload that is no longer being changed.</summary>
+/// <param name="oldest">The cutoff time; anything changed later is kept.</param>
 internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart start) : LruJob(start)
 {
-    /// <summary>No upload has more, with those that were sent twice.</summary>
+    /// <summary>The max number of parts that an upload can have, including parts that were sent twice.</summary>
     private const int MaxParts = 20_000;
 
     protected override async Task<IFinal> RunAsync()
@@ -29,8 +29,8 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
     }
 
     /// <summary>
-    /// Parts are what S3 has put there, or numbered files of the owner of a directory with its parent's mode. Any other
-    /// directory stays: a user may have given such a name to a directory that he may not empty.
+    /// Removes a parts directory: one that S3 created, or one that has its parent's mode and only its owner's numbered
+    /// files. Others are kept, as a user may give this name to a directory they may not empty.
     /// </summary>
     private async Task<Refusal?> RemovePartsAsync(EosPath path)
     {

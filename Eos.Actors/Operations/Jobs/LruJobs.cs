@@ -8,15 +8,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Removes what the LRU service has found, as root's `rm` does: the recycle bin takes what it would take.
+/// Removes what the LRU service selects, like <c>rm</c> run by root, so the recycle bin policy applies.
 /// </summary>
 internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBin.Keeper, start.Facts)
 {
-    /// <summary>Neither the instance's own directories nor versions are cleaned.</summary>
+    /// <summary>Checks whether a path is exempt from cleanup: the instance's proc tree and file versions.</summary>
     public static bool IsSpared(EosPath path, string instance) =>
         path.Names is ["eos", var name, "proc", ..] && name == instance || path.Role.IsFileHistory();
 
-    /// <summary>A file stays that was changed since it was judged. EBUSY: it is being written.</summary>
+    /// <summary>Removes a file unless it changed after it was selected. Returns EBUSY if it is being written.</summary>
     protected async Task<Refusal?> RemoveAsync(EosPath path, DirectoryId directory, FileRecord judged)
     {
         if (
@@ -28,7 +28,7 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         if (file.Id != judged.Id || file.Times.Changed != judged.Times.Changed)
             return null;
         if (HardLinkRules.IsShared(entry))
-            return null; // it goes with its last name
+            return null; // Removed with its last hard link.
 
         var contents =
             !file.IsHardLink ? found
@@ -54,7 +54,7 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         return answer is Refused { Why: Errno.NoEntry or Errno.Stale } ? null : JobResult.Of(answer).Failure;
     }
 
-    /// <summary>It is no failure if the directory is gone, or not empty.</summary>
+    /// <summary>Removes an empty directory. A missing or non-empty directory is not an error.</summary>
     protected async Task<Refusal?> RemoveEmptyAsync(EosPath path)
     {
         var answer = await WithOwnIdAsync(call =>
@@ -68,9 +68,10 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
     private static Refusal BeingWritten(EosPath path) => new(Errno.Busy, $"{path}: it is being written");
 
     /// <summary>
-    /// Until a writer in place commits, only its data server knows of it. That is no place of a file that has moved.
+    /// Queries the data servers for uncommitted in-place writes, which the namespace cannot see. The writer's
+    /// filesystem is included, because it is not among the locations of a file that has moved.
     /// </summary>
-    /// <returns>Null: no server has a draft.</returns>
+    /// <returns>EBUSY if a server has such writes or does not respond, otherwise null.</returns>
     private async Task<Refusal?> AskForDraftsAsync(FoundFile file)
     {
         var places = Facts.Places with { Overdue = start.Terms.Overdue };
@@ -100,7 +101,7 @@ internal sealed class ExpiryJob(SourceItem item, JobStart start) : LruJob(start)
         );
 }
 
-/// <summary>Removes a name of a file that has several, by the age and size of the file.</summary>
+/// <summary>Removes one hard link if the age and size of the linked file match an expiry rule.</summary>
 internal sealed class HardLinkExpiryJob(SourceItem item, LruPolicy policy, JobStart start) : LruJob(start)
 {
     protected override async Task<IFinal> RunAsync() =>
@@ -130,17 +131,15 @@ internal sealed class EmptyDirectoryJob(WalkedDirectory directory, JobStart star
     }
 }
 
-/// <summary>
-/// Fails with a reason, so that a rule that can't be followed shows among the failures of the service.
-/// </summary>
+/// <summary>A job that always fails, so that an invalid rule appears among the service's failures.</summary>
 internal sealed class FaultyRuleJob(EosPath directory, Refusal why, JobStart start) : LruJob(start)
 {
     protected override Task<IFinal> RunAsync() => Task.FromResult<IFinal>(Refuse(why, directory));
 }
 
 /// <summary>
-/// Removes the oldest files of a quota node whose project uses more than the high mark, until it is at the low one. It
-/// goes by the files that it has counted itself: the sums of quota are some seconds late.
+/// Removes the oldest files of a quota node whose project usage exceeds the high watermark, down to the low watermark.
+/// The job counts the files itself, because quota totals lag by a few seconds.
 /// </summary>
 internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double High) marks, JobStart start)
     : LruJob(start)
@@ -190,7 +189,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
         return null;
     }
 
-    /// <summary>Removes all names of a file. The last one has become the file by then.</summary>
+    /// <summary>Removes all hard links to a file. By its turn, the last link has become the file itself.</summary>
     private async Task<Refusal?> RemoveNamesAsync(EosPath parent, DirectoryId directory, FileRecord file)
     {
         foreach (var name in SharedNames.Of(file).Here)
@@ -208,8 +207,8 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     }
 
     /// <summary>
-    /// Counts the bytes of a quota node, and keeps its oldest files. What can't be removed does not count: nodes below
-    /// it, versions, and the recycle bin, which a removal may fill.
+    /// Sums the bytes of a quota node and collects its oldest files. Skips what cannot be removed: nested quota nodes,
+    /// versions, and the recycle bin, which removals may fill.
     /// </summary>
     private sealed class OldestFiles(string instance) : ITreeVisitor
     {

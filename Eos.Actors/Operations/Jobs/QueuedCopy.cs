@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Operations;
 
-/// <summary>A job of the service `clone`. Its slot is the target, and its text ends with the source.</summary>
+/// <summary>A <c>clone</c> job. When stored, its slot is the target fsid and its text ends with the source.</summary>
 internal sealed record QueuedCopy(FsId Source, FsId Target, bool Moves)
 {
     public string Text => $"{(Moves ? "move" : "copy")} to filesystem {Target} from {Source}";

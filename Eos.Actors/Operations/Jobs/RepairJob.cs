@@ -10,15 +10,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Brings one file to its layout, by the steps of <see cref="RepairPlan"/>. The file is judged again before each, and
-/// nothing is dropped before the copies that stay were read whole.
+/// Repairs one file to match its layout, following <see cref="RepairPlan"/>. The file's health is reassessed before
+/// each step, and no copy is dropped until the remaining copies have been read in full.
 /// </summary>
 internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(item, start)
 {
-    /// <summary>Far more than a file of the widest layout needs: it keeps changing.</summary>
+    /// <summary>Far more steps than the widest layout needs; only a file that keeps changing hits this limit.</summary>
     private const int MaxSteps = 100;
 
-    /// <summary>Filesystems that may fail to store a copy before the job gives up.</summary>
+    /// <summary>The max number of filesystems that may fail to store a copy before the job gives up.</summary>
     private const int MaxFailedTargets = 3;
 
     private readonly Dictionary<FsId, (OrderResult Found, OrderKind By)> _verdicts = [];
@@ -28,19 +28,19 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     private Refusal? _lastFailure;
     private bool _hasRebuilt;
 
-    /// <summary>How the copies are examined first; null: not at all. Stripes are always asked which they are.</summary>
+    /// <summary>The initial check of the copies, or null for none. The indexes of stripes are always queried.</summary>
     public OrderKind? Examines { get; init; }
 
-    /// <summary>False: the job only says what it has found.</summary>
+    /// <summary>Whether the job repairs faults. If false, it only reports its findings.</summary>
     public bool Repairs { get; init; } = true;
 
-    /// <summary>If all replicas are bad, the namespace takes size and checksum of one.</summary>
+    /// <summary>Whether the namespace adopts the size and checksum of one replica if all replicas are bad.</summary>
     public bool IsBestEffort { get; init; }
 
-    /// <summary>A filesystem that the file has to leave.</summary>
+    /// <summary>The filesystem that the file must be moved off, if any.</summary>
     public FsId? Leaves { get; init; }
 
-    /// <summary>The index may not list the file as crowded, so it gets a finding if it can't be spread now.</summary>
+    /// <summary>Whether to record a finding if spreading the copies fails, as the index may omit the file.</summary>
     public bool RecordsCrowding { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -92,7 +92,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             select place.Fs,
         ];
 
-    /// <returns>Null: the job goes on.</returns>
+    /// <returns>The job's result, or null if the job continues.</returns>
     private async Task<JobResult?> ExamineAsync(FoundFile found, List<FsId> places, OrderKind kind)
     {
         var order = OrderFor(places[0], kind, found, places);
@@ -102,7 +102,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         return results.FirstOrDefault(result => !result.IsDone) is { } silent ? Ended(FailureOf(silent)) : null;
     }
 
-    /// <returns>Null: the job goes on.</returns>
+    /// <returns>The job's result, or null if the job continues.</returns>
     private async Task<JobResult?> StepAsync(FoundFile found, FileHealth health)
     {
         var content = found.Record.Content;
@@ -130,7 +130,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         }
     }
 
-    /// <summary>Stripes that are sent would lose their holes, and small ones would not share their syncs.</summary>
+    /// <summary>Plans a rebuild on one node, unless that would lose holes or a small file's shared syncs.</summary>
     private List<(int Stripe, RepairStep.Copy Copy)> PlanRebuild(FoundFile found, FileHealth health) =>
         _hasRebuilt
         || Facts.Format < Levels.OfServerCopies
@@ -140,10 +140,10 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             : RepairPlan.Rebuilds(QuestionOf(found, health));
 
     /// <summary>
-    /// The node with the most stripes computes the missing ones. What it fails to store is ordered from each target
-    /// afterwards, which finds out whose fault it was.
+    /// Rebuilds the missing stripes on the node that holds the most stripes. Any that it fails to store are then
+    /// requested from each target separately, which identifies the faulty filesystem.
     /// </summary>
-    /// <returns>Null: the job goes on.</returns>
+    /// <returns>The job's result, or null if the job continues.</returns>
     private async Task<JobResult?> RebuildAsync(
         FoundFile found,
         FileHealth health,
@@ -173,7 +173,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         return failure?.Why == Errno.Busy ? Ended(failure) : null;
     }
 
-    /// <summary>A file that only lacks free space may be sparse, and fit without its holes.</summary>
+    /// <summary>Plans the next step. If space is lacking, retries with the file's size without its holes.</summary>
     private async Task<RepairStep> PlanAsync(FoundFile found, FileHealth health)
     {
         var question = QuestionOf(found, health);
@@ -185,9 +185,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         return RepairPlan.Next(question with { Size = stored });
     }
 
-    /// <summary>
-    /// One of the file's size, else the largest. Null: a replica is good, away or unread, or none has bytes.
-    /// </summary>
+    /// <summary>Picks the replica to trust if all are verified bad: one of the file's size, else the largest.</summary>
     private FsId? ChooseReference(Content content, FileHealth health)
     {
         if (content.Layout.IsCoded || health.Bad.Length < content.Locations.Length || _examination != OrderKind.Verify)
@@ -201,7 +199,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             ?.Fs;
     }
 
-    /// <summary>The order has no answer. The next job finds that replica good, and makes the others from it.</summary>
+    /// <summary>Adopts a replica's size and checksum. There is no reply; the next job copies that replica.</summary>
     private Refusal Believe(FoundFile found, FsId fs)
     {
         var capability = Capability(found.Path, found.Parent, found.Record, [fs]);
@@ -213,7 +211,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         );
     }
 
-    /// <summary>After a restore, a copy that looks surplus or damaged may have the newest bytes.</summary>
+    /// <summary>Checks whether a step loses data. After a restore, a surplus or bad copy may be the newest.</summary>
     private static bool DestroysBytes(RepairStep step, FileHealth health)
     {
         var overwritten = (step as RepairStep.Repair)?.Fs ?? (step as RepairStep.Copy)?.Replaces;
@@ -232,7 +230,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         };
     }
 
-    /// <summary>A copy that fails may have a bad source: then all are read before the next one is tried.</summary>
+    /// <summary>Handles a write's result. An I/O error may mean a bad source, so all copies get verified.</summary>
     private JobResult? AfterWrite(FsId target, Refusal? failure)
     {
         JobResult? end = null;
@@ -283,8 +281,8 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     }
 
     /// <summary>
-    /// A stripe that was made while another was away may be the same as that one. The finding has the file looked at
-    /// when all are back. The same finding keeps a crowded file in view until it has a better place.
+    /// Builds the result with its findings. A stripe rebuilt while another was offline may duplicate it, so an Offline
+    /// finding schedules a recheck. The same finding tracks a poorly spread file until it can be moved.
     /// </summary>
     private JobResult Concluded(FileHealth health, Refusal? failure)
     {

@@ -5,13 +5,13 @@ using Eos.Wire;
 
 namespace Eos.Operations;
 
-/// <summary>What commands tell the runner of services. All nodes are told, and only the master has one.</summary>
+/// <summary>Messages from commands to the service runner. All nodes get them; only the master has a runner.</summary>
 internal static class RunnerProtocol
 {
-    /// <summary>The runner's name among the services of the master.</summary>
+    /// <summary>The runner's name among the master's services.</summary>
     public const string Name = "jobs";
 
-    /// <summary>The services that have queues.</summary>
+    /// <summary>The names of the services that have job queues.</summary>
     public const string Repair = "repair",
         Clone = "clone",
         Converter = "converter",
@@ -19,20 +19,20 @@ internal static class RunnerProtocol
 
     public const string Lru = "lru";
 
-    /// <summary>Changes the queue of a service. Answered <see cref="JobsChanged"/> when that is stored.</summary>
+    /// <summary>Changes a service's queue. Once stored, the reply is <see cref="JobsChanged"/>.</summary>
     public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed)
     {
-        /// <summary>The service gives up its running jobs, and forgets which files it leaves alone.</summary>
+        /// <summary>Whether the service also cancels its running jobs and clears its list of files to skip.</summary>
         public bool Releases { get; init; }
     }
 
     public sealed record JobsChanged(string Node) : INodeReply;
 
-    /// <summary>False: no master has answered in time. Sending it again is harmless.</summary>
+    /// <summary>Sends a queue change. Returns false if no master replied in time; retrying is safe.</summary>
     public static async Task<bool> SendAsync(IOperationContext context, ChangeJobs change, TimeSpan timeout) =>
         !(await context.AskNodesAsync($"{MasterProtocol.Name}/*/{Name}", change, timeout, _ => true)).IsEmpty;
 
-    /// <summary>Queues a job unless its slot has one. False: no master has answered, or there are no queues.</summary>
+    /// <summary>Queues a job if its slot is free. Returns false if no master replies or no queues exist.</summary>
     public static async Task<bool> QueueAsync(
         IOperationContext context,
         string service,
@@ -47,7 +47,7 @@ internal static class RunnerProtocol
         );
 }
 
-/// <summary>The bytes of <see cref="RunnerProtocol"/>.</summary>
+/// <summary>Serialization of the <see cref="RunnerProtocol"/> messages.</summary>
 internal static class RunnerWire
 {
     public static IEnumerable<Manifest> Manifests =>

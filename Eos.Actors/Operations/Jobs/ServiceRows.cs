@@ -33,10 +33,10 @@ internal static class ServiceRows
     public const string Strays = "strays";
     public const string Absences = "absences";
 
-    /// <summary>More than one file has.</summary>
+    /// <summary>The number of findings per read, which is more than a single file can have.</summary>
     private const int FindingsAtOnce = 256;
 
-    /// <summary>What all keys of a service begin with.</summary>
+    /// <summary>Returns the prefix of all keys of a service.</summary>
     public static byte[] Key(string service) => Encoding.UTF8.GetBytes(service + "/");
 
     public static byte[] Key(string service, string source) => Encoding.UTF8.GetBytes($"{service}/{source}");
@@ -56,7 +56,7 @@ internal static class ServiceRows
 
     public static T Decode<T>(KvRow row) => JsonSerializer.Deserialize<T>(row.Value.Span)!;
 
-    /// <summary>What is known to be wrong with the copies of one file.</summary>
+    /// <summary>Reads the recorded faults of one file's copies.</summary>
     public static async Task<ImmutableArray<Finding>> ReadFindingsAsync(IOperationContext context, FileId file) =>
         [
             .. (await context.ReadRowsAsync(Findings, NamespaceIndex.Key(file), default, FindingsAtOnce))?.Rows.Select(
@@ -65,7 +65,7 @@ internal static class ServiceRows
                 ?? [],
         ];
 
-    /// <summary>The same of many. Findings are few, so mostly one reading has all of them.</summary>
+    /// <summary>Reads the findings of several files. Findings are rare, so one read usually returns them all.</summary>
     public static async Task<ILookup<FileId, Finding>> ReadFindingsAsync(
         IOperationContext context,
         IEnumerable<FileId> files
@@ -79,7 +79,7 @@ internal static class ServiceRows
         )
         {
             var rows = page.Rows.Select(FindingOf).ToList();
-            var cut = page.More ? rows[^1].File.Value : ulong.MaxValue; // that file may have more rows
+            var cut = page.More ? rows[^1].File.Value : ulong.MaxValue; // The last file may have more rows.
             found.AddRange(rows.Where(row => row.File.Value < cut));
             left.RemoveAll(file => file.Value < cut);
         }
@@ -87,18 +87,18 @@ internal static class ServiceRows
         return found.ToLookup(row => row.File, row => row.Finding);
     }
 
-    /// <summary>All services; null: the instance keeps no rows.</summary>
+    /// <summary>Reads the status of all services. Returns null if the instance stores no index rows.</summary>
     public static async Task<ImmutableArray<ServiceStatus>?> ReadServicesAsync(IOperationContext context) =>
         (await context.ReadRowsAsync(Services, default, default, byte.MaxValue))
             ?.Rows.Select(Decode<ServiceStatus>)
             .ToImmutableArray();
 }
 
-/// <summary>How a service is, as the master last stored it. The counts outlast masters.</summary>
-/// <param name="State">`off`, `paused`, `idle` or `running`.</param>
+/// <summary>The status of a service, as last stored by the master. The counters survive a change of master.</summary>
+/// <param name="State"><c>off</c>, <c>paused</c>, <c>idle</c> or <c>running</c>.</param>
 internal sealed record ServiceStatus(string Name, string State)
 {
-    /// <summary>Files that its passes still have to look at, as far as that is known.</summary>
+    /// <summary>The number of files that the service's passes still have to check, as far as known.</summary>
     public ulong Queued { get; init; }
 
     public ulong Running { get; init; }
@@ -109,35 +109,35 @@ internal sealed record ServiceStatus(string Name, string State)
 
     public ulong Bytes { get; init; }
 
-    /// <summary>Files a second that it has looked at lately.</summary>
+    /// <summary>The recent rate at which files were checked, in files per second.</summary>
     public double FileRate { get; init; }
 
     public double ByteRate { get; init; }
 
-    /// <summary>Some of the running jobs.</summary>
+    /// <summary>A sample of the running jobs.</summary>
     public ImmutableArray<JobNote> Jobs { get; init; } = [];
 
-    /// <summary>The last ones, the oldest first; one for each file.</summary>
+    /// <summary>The most recent failures, oldest first, at most one per file.</summary>
     public ImmutableArray<JobNote> Failures { get; init; } = [];
 
-    /// <summary>What its last passes have counted.</summary>
+    /// <summary>The counters from the service's most recent passes.</summary>
     public ImmutableSortedDictionary<string, long> Counts { get; init; } =
         ImmutableSortedDictionary<string, long>.Empty;
 }
 
-/// <param name="At">Seconds since 1970.</param>
-/// <param name="Text">What the job does, or why it has failed.</param>
+/// <param name="At">Unix time, in seconds.</param>
+/// <param name="Text">A description of the job, or the reason why it failed.</param>
 internal sealed record JobNote(long At, ulong File, string Source, string Text, Errno Why);
 
-/// <summary>How far a pass over a source has come, and what the one before it has counted.</summary>
+/// <summary>The progress of a pass over a file source, and the counters of the previous pass.</summary>
 internal sealed record PassRecord
 {
-    /// <summary>Null: no pass is under way.</summary>
+    /// <summary>The position of the current pass, or null if no pass is running.</summary>
     public byte[]? Cursor { get; init; }
 
     public ulong Seen { get; init; }
 
-    /// <summary>Seconds since 1970 at which the last pass has ended; 0: none has.</summary>
+    /// <summary>The Unix time, in seconds, at which the last pass ended, or 0 if none has.</summary>
     public long Ended { get; init; }
 
     public Dictionary<string, long> Counts { get; init; } = [];

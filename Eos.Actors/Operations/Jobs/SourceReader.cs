@@ -8,17 +8,17 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Reads one page of a <see cref="FileSource"/>, as root.</summary>
-/// <param name="after">Where the page before has ended; empty: at the beginning.</param>
+/// <summary>Reads one page of a <see cref="FileSource"/> as root.</summary>
+/// <param name="after">The cursor returned with the previous page, or empty for the first page.</param>
 internal sealed class SourceReader(FileSource source, byte[] after, Head head, OperationFacts facts)
     : Operation(head, RecycleBin.Keeper, facts)
 {
     private const int PageSize = 256;
 
-    /// <summary>Records of a disk that fit into a message.</summary>
+    /// <summary>The number of replica records that fit into one message.</summary>
     private const int DiskPage = 128;
 
-    /// <summary>A page of a walk ends after so many directories, or so many files.</summary>
+    /// <summary>The number of directories, and of files, after which a page of a walk ends.</summary>
     private const int WalkDirectories = 64,
         WalkFiles = 1000;
 
@@ -77,7 +77,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         var page = await ScanAsync(ServiceRows.Findings, [], after);
         var files = page.Rows.Select(ServiceRows.FindingOf).GroupBy(row => row.File, row => row.Finding).ToList();
         if (page.More)
-            files.RemoveAt(files.Count - 1); // it may have more rows, and begins the next page
+            files.RemoveAt(files.Count - 1); // The last file may have more rows, so it starts the next page.
 
         var items = new List<SourceItem>();
         foreach (var file in files)
@@ -140,7 +140,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         );
     }
 
-    /// <summary>The cursor is a directory, and the name after which it goes on; without a name it is done.</summary>
+    /// <summary>Reads one page of a walk. The cursor is a directory and its last name read, empty when done.</summary>
     private async Task<SourcePage> WalkAsync(Func<NamespaceIndex.Spot, List<SourceItem>, Task<string>> read)
     {
         var at = after.Length == 0 ? new NamespaceIndex.Spot(DirectoryId.Root, "") : NamespaceIndex.SpotOf(after);
@@ -162,7 +162,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         return new SourcePage(Op, [.. items], rows.More ? NamespaceIndex.Value(at) : null);
     }
 
-    /// <returns>The name after which the directory goes on; empty: it is done.</returns>
+    /// <returns>The name to resume after, or an empty string if the directory is finished.</returns>
     private async Task<string> ReadDirectoryAsync(NamespaceIndex.Spot at, string attribute, List<SourceItem> items)
     {
         WalkedDirectory? walked = null;
@@ -201,7 +201,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     {
         var name = at.Name.Length > 0 ? at.Name : HiddenNames.Atomic;
 
-        // most directories have none, which their first entry shows
+        // Read one entry first, which is enough to show that most directories have no unfinished uploads.
         for (
             uint limit = 1;
             await PeekAsync(at.Directory, name, limit) is DirectoryProtocol.Page page;
@@ -221,7 +221,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         return "";
     }
 
-    /// <summary>Null: it is gone, or has no such attribute.</summary>
+    /// <summary>Describes a directory. Returns null if it no longer exists or has no matching attribute.</summary>
     private async Task<WalkedDirectory?> DescribeAsync(DirectoryId directory, string attribute)
     {
         var reply = await PeekAsync(directory, "", 1);
@@ -241,7 +241,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         return path is null ? null : new WalkedDirectory(path, record, attributes, page?.Entries.IsEmpty ?? true);
     }
 
-    /// <summary>A directory that was never used is known to its parent only.</summary>
+    /// <summary>Reads the record of a never-used directory from its parent, the only place where it exists.</summary>
     private async Task<DirectoryRecord?> SeedOfAsync(DirectoryId directory)
     {
         if (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot)

@@ -5,11 +5,11 @@ using Eos.Wire;
 
 namespace Eos.Operations;
 
-/// <summary>A job that somebody has asked for. It is a row in the group until it has ended.</summary>
-/// <param name="Slot">A file has one job of a service in each slot.</param>
-/// <param name="Text">What is wanted, in the service's words.</param>
-/// <param name="Open">The open whose bytes the file had then.</param>
-/// <param name="By">The request, so that its repetition is told from another one.</param>
+/// <summary>An explicitly requested job, kept in the metadata store until it ends.</summary>
+/// <param name="Slot">Distinguishes a file's jobs: a service has at most one job per file and slot.</param>
+/// <param name="Text">The job's arguments, in a format that the service defines.</param>
+/// <param name="Open">The open that had written the file's contents when the job was queued.</param>
+/// <param name="By">The id of the request, which distinguishes a retry from a new request.</param>
 internal sealed record StoredJob(FileId File, string Slot, string Text, OpenId Open, OpId By)
 {
     public static readonly Shape<StoredJob> Codec = new(
@@ -37,10 +37,10 @@ internal sealed record StoredJob(FileId File, string Slot, string Text, OpenId O
         }
     );
 
-    /// <summary>How often it has failed for a reason that may pass.</summary>
+    /// <summary>The number of times that the job has failed with a transient error.</summary>
     public uint Tries { get; init; }
 
-    /// <summary>The file was small then, so the job may run in a batch.</summary>
+    /// <summary>Whether the file was small when queued, so that the job may run in a batch.</summary>
     public bool IsSmall { get; init; }
 
     public static bool IsOfSmall(FileRecord file) => file.Content.Size <= Capability.SmallBytes;

@@ -7,15 +7,15 @@ using Eos.Views;
 
 namespace Eos.Operations;
 
-/// <summary>A copy that lies on a filesystem which the namespace does not name for its file.</summary>
+/// <summary>A copy found on a filesystem that the namespace does not list among the file's locations.</summary>
 /// <param name="Tag">
-/// <see cref="Finding.UnregisteredTag"/> or <see cref="Finding.OrphanTag"/>; empty: it is none.
+/// <see cref="Finding.UnregisteredTag"/>, <see cref="Finding.OrphanTag"/>, or empty if not a stray.
 /// </param>
 internal sealed record Stray(FileId File, FsId Fs, string Tag)
 {
     public byte[] Key => ServiceRows.Key(File, Fs);
 
-    /// <summary>Null: it has no row.</summary>
+    /// <summary>The value of the index row, or null if no row should exist.</summary>
     public byte[]? Value => Tag.Length == 0 ? null : Encoding.ASCII.GetBytes(Tag);
 
     public static Stray Read(KvRow row) =>

@@ -9,15 +9,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Finds out what a copy without a row in the index is. Its file takes it if it lacks one, and has it deleted if all
-/// its own copies are read and found right.
+/// Classifies a copy that has no row in the index. A repair adds the copy to its file if the file lacks one, or deletes
+/// it once all registered copies are verified.
 /// </summary>
 internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOperation(item, start)
 {
-    /// <summary>False: an unregistered copy is only named.</summary>
+    /// <summary>Whether to repair an unregistered copy. If false, it is only reported.</summary>
     public bool Repairs { get; init; }
 
-    /// <summary>An administrator wants it deleted if it has no file.</summary>
+    /// <summary>Whether to delete a copy that belongs to no file, as requested by an administrator.</summary>
     public bool DeletesOrphan { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -27,7 +27,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
                 ? Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {fs} is offline"))
                 : Concluded("");
 
-        // copies come and go: only one that lies there between two looks at the index is astray
+        // Copies are created and deleted concurrently, so check the index both before and after listing the disk.
         if (await IsIndexedAsync())
             return Concluded("");
 
@@ -68,7 +68,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
         if (Facts.DeletionPause.StopsCleanup)
             return Concluded(Finding.OrphanTag, DeletionPause.Refusal);
 
-        // the order has no answer: the job is done when a later try misses the copy
+        // This order has no reply. The job succeeds when a retry no longer finds the copy.
         Context.Order([new FstProtocol.DropReplicas(fs, record.Directory, [Item.File])]);
         return Concluded(Finding.OrphanTag, new Refusal(Errno.TryAgain, $"filesystem {fs} is deleting it"));
     }

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Removes what the lifecycle of a bucket lets expire, with the rights of the bucket's owner.</summary>
+/// <summary>Removes a bucket's expired objects and uploads by its lifecycle rules, as the bucket's owner.</summary>
 internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     : Operation(start.Head, OwnerOf(bucket.Record, start.Facts), start.Facts)
 {
@@ -41,7 +41,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
         return RecycleBin.Keeper with { Caller = caller, Name = name, Uids = [caller.Uid] };
     }
 
-    /// <returns>Why it could not go on; null: it is through.</returns>
+    /// <returns>The response that stopped the listing, or null if all keys were processed.</returns>
     private async Task<IFinal?> RemoveKeysAsync(ExpiryPlan plan)
     {
         for (KeyRange? range = new("", "", KeyOrder.MaxRows, WithVersions: true); range is not null; )
@@ -85,7 +85,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
         return null;
     }
 
-    /// <summary>What was written meanwhile, or is locked, stays without a complaint.</summary>
+    /// <summary>Runs one removal. Objects that have since changed or are locked are skipped without an error.</summary>
     private async Task RunPartAsync(Func<Head, Operation> part)
     {
         var answer = await WithOwnIdAsync(call => part(HeadOf(call)).RunAsync(Context));

@@ -6,11 +6,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Finds out, as root, whether S3 serves a directory. A copy may have a bucket's settings too.</summary>
+/// <summary>Checks, as root, whether S3 serves a directory. Bucket settings alone may have been copied.</summary>
 internal sealed class BucketFinder(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
-    /// <summary>A bucket lies in the directory of buckets, or its owner's or root's link there leads to it.</summary>
+    /// <summary>Checks whether a directory is in the buckets directory or linked there by its owner or root.</summary>
     public async Task<bool> IsBucketAsync(EosPath path, DirectoryRecord directory)
     {
         var (buckets, missing) = await ResolveAsync(EosPath.OfOwn(ObjectNames.BucketsOf(Facts.Settings.Instance)));
@@ -33,7 +33,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
             && (link.Owner.Uid == directory.Owner.Uid || (link.Owner.Uid == 0 && link.Link.TrimEnd('/') == $"{path}"));
     }
 
-    /// <summary>The buckets that would lose their names if a directory above them moved.</summary>
+    /// <summary>Returns the buckets that would become unreachable by name if the given directory moved.</summary>
     public async Task<List<KnownPlace>> FindBelowAsync(EosPath above)
     {
         var found = new List<KnownPlace>();

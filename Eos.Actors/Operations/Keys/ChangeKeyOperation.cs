@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Publishes, removes or describes a key, and removes the directories that S3 needs no more.</summary>
+/// <summary>Publishes, removes or updates an S3 key, and prunes the directories that S3 no longer needs.</summary>
 internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
@@ -16,7 +16,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     private KeyChange Change { get; set; } = request.Change;
 
-    /// <summary>The current version stays, and must not change any more.</summary>
+    /// <summary>Whether the change retains the current version, which must be immutable from then on.</summary>
     private bool MakesHistory =>
         Change
             is { Versioning: not BucketVersioning.Off }
@@ -51,9 +51,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         return answer;
     }
 
-    /// <summary>
-    /// The client knows the file of a hard link, and the directory only the link. Null: the change goes on.
-    /// </summary>
+    /// <summary>Adapts a change to a hard link, whose target the client sees. Returns null to proceed.</summary>
     private async Task<IFinal?> FollowHardLinkAsync()
     {
         if (
@@ -83,7 +81,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         return reply is DirectoryProtocol.Done ? new KeyFound(Op, "", null) : Refuse(reply, path);
     }
 
-    /// <summary>In a bucket without versions of S3, the directory may want those of EOS.</summary>
+    /// <summary>Publishes a staged upload. Without S3 versioning, EOS versioning may still apply.</summary>
     private async Task<IFinal> PublishAsync()
     {
         var (folder, end) = await KnowEffectiveAsync(Folder);
@@ -99,7 +97,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         if (Change.Versioning == BucketVersioning.Enabled)
             await ApplyBucketRulesAsync();
 
-        // Workflows have not seen the staged file. They get the events of an upload now, with its real name.
+        // No workflow events were fired for the staged file. Fire the upload events now, with the final name.
         var events = request.At.Upload.Length == 0 ? WorkflowEvents.For(request.Head, Who, null, Facts, Context) : null;
         var staged =
             events is not null
@@ -142,7 +140,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             : answer;
     }
 
-    /// <summary>A version without a retention gets the bucket's, which counts from now.</summary>
+    /// <summary>Gives a version without a retention period the bucket's default, starting now.</summary>
     private async Task ApplyBucketRulesAsync()
     {
         if (Facts.Format < Levels.OfEntryRoles)
@@ -155,9 +153,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             Change = Change with { Attributes = Change.Attributes.Add(ObjectAttributes.Retention, retention) };
     }
 
-    /// <summary>
-    /// The null version that a marker destroys goes to the recycle bin, if that takes it. Null: go on.
-    /// </summary>
+    /// <summary>Recycles the null version that a delete marker would destroy. Returns null to proceed.</summary>
     private async Task<IFinal?> RecycleNullVersionAsync()
     {
         if (
@@ -209,7 +205,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         if (answer is not KeyFound)
             return answer;
         var version = Change.Versioning == BucketVersioning.Enabled ? ObjectAttributes.IdOf(marker) : "";
-        // an earlier try has given it another number
+        // Look the marker up, because an earlier attempt may have created it with a different id.
         var made = (await LookUpAsync(version)).Value?.Entry ?? (await LookUpAsync("")).Value?.Entry;
         return new KeyFound(Op, "", made is FileEntry { File: var file } && file.IsDeleteMarker() ? file : null);
     }
@@ -228,7 +224,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         return answer is null or KeyFound ? new KeyFound(Op, "", entry.File) : answer;
     }
 
-    /// <summary>As `rm` does, with the recycle bin and events. Null: it is gone.</summary>
+    /// <summary>Removes a file like <c>rm</c>, with recycling and events. Returns null on success.</summary>
     private async Task<IFinal?> RemoveFileAsync(FileEntry entry)
     {
         if (Change.Expects is { } expected && expected != entry.File.Open)
@@ -242,7 +238,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         };
     }
 
-    /// <returns>Null: the directory is not there.</returns>
+    /// <returns>The response, or null if the directory does not exist.</returns>
     private async Task<IFinal?> AlterAsync(FileId marker, DirectoryProtocol.Displacement? displaces)
     {
         var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.AlterKey(at, Call, Name, Change, marker)
@@ -254,7 +250,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         return reply is DirectoryProtocol.Done ? new KeyFound(Op, "", null) : Refuse(reply, Folder.Child(Name));
     }
 
-    /// <summary>Only what S3 has made goes, and only if nobody has given it attributes of its own.</summary>
+    /// <summary>Removes empty parent directories that S3 created, unless their attributes were changed since.</summary>
     private async Task PruneAsync()
     {
         for (var path = Folder; path.Names.Length > Bucket.Names.Length; path = path.Parent)

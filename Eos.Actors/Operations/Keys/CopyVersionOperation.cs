@@ -27,9 +27,9 @@ internal sealed class CopyVersionOperation : ReplicaOperation
     )
         : base(head, RecycleBin.Keeper, facts) => (_head, _directory, _home, _entry) = (head, directory, home, entry);
 
-    /// <param name="directory">Where the copy is made.</param>
-    /// <param name="home">Where the file is.</param>
-    /// <param name="asker">The operation that a failure answers.</param>
+    /// <param name="directory">The directory in which to create the copy.</param>
+    /// <param name="home">The directory that contains the file.</param>
+    /// <param name="asker">The operation id to put into an error response.</param>
     /// <returns>The id of the copy.</returns>
     public static async Task<Result<FileId?>> CopyAsync(
         KnownPlace directory,
@@ -68,7 +68,7 @@ internal sealed class CopyVersionOperation : ReplicaOperation
         if (await Quota.AskVolumeLeftAsync(_directory, space, file.Owner) < Usage.Measure(file).Physical)
             return Refuse(Errno.QuotaExceeded, $"{path}: no quota to keep its S3 version");
 
-        // Another attempt replaces the copy of one that has failed.
+        // The staged name is fixed, so a retry replaces the copy left by a failed attempt.
         var staged = _directory.Path.Child($"{ObjectNames.Unpublished}{file.Id}");
         var upload = new OpenWrite(_head, $"{staged}", file.Content.Size, Overwrite: true, null)
         {

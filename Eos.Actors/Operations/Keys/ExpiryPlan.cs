@@ -4,13 +4,13 @@ using Eos.Kernel;
 
 namespace Eos.Operations;
 
-/// <summary>Says of the rows of a listing with versions, one after the other, which have expired.</summary>
+/// <summary>Determines which versions have expired, given the rows of a versioned listing in order.</summary>
 internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersioning versioning, DateTimeOffset now)
 {
     private KeyRow? _before;
     private long _newer;
 
-    /// <param name="row">Null: the listing has ended.</param>
+    /// <param name="row">The next row, or null at the end of the listing.</param>
     public List<(string Key, KeyChange Change)> Take(KeyRow? row)
     {
         var changes = new List<(string, KeyChange)>();
@@ -22,7 +22,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             && HasExpired(_before.Key, lone)
         )
             changes.Add((_before.Key, Removal(lone, lone.ExactVersion())));
-        // a listing begins a key again when the version before its page is gone
+        // A listing restarts at a key's latest version if the version in its cursor was removed.
         _newer = before is null || row!.IsLatest ? 0 : _newer + (_before!.IsLatest ? 0 : 1);
         _before = row;
         if (row is not { File: { } file })
@@ -42,7 +42,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             && ExpiryRule.After(upload.Began, days) <= now
         );
 
-    /// <summary>Both files were changed when one replaced the other, and either may have been changed since.</summary>
+    /// <summary>Returns the earlier ctime, as a replacement sets both and either may have changed since.</summary>
     private static Instant NoncurrentSince(FileRecord file, FileRecord? successor) =>
         successor is not null && successor.Times.Changed < file.Times.Changed
             ? successor.Times.Changed

@@ -7,10 +7,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Runs a request with the permissions that a grant or the policy of a bucket lends to its caller, or else
-/// with his own.
-/// A Deny of the policy refuses it.</summary>
-/// <param name="create">Makes the operation of the request for an identity.</param>
+/// <summary>
+/// Runs a request with the permissions that a grant or bucket policy gives the caller, or else with the caller's own. A
+/// Deny in the policy rejects the request.
+/// </summary>
+/// <param name="create">Creates the request's operation for a given identity.</param>
 internal sealed class GrantOperation(
     Head head,
     GrantQuery query,
@@ -59,8 +60,8 @@ internal sealed class GrantOperation(
         return isOther ? Refuse(Errno.Stale, $"'{query.At.Key}' has changed meanwhile") : answer;
     }
 
-    /// <summary>As whom a request about an object runs. Null: the policy denies it.</summary>
-    /// <param name="file">Null: the key has none. Whoever may list the bucket may learn that.</param>
+    /// <summary>Returns the identity under which an object request runs, or null if the policy denies it.</summary>
+    /// <param name="file">The object, or null if it is missing, which users with list access may learn.</param>
     private VirtualIdentity? Decide(DirectoryRecord bucket, VirtualIdentity owner, FileRecord? file)
     {
         var tags = ObjectAttributes
@@ -83,7 +84,7 @@ internal sealed class GrantOperation(
     private bool IsGranted(S3Right right, DirectoryRecord bucket, FileRecord? file) =>
         !query.IsPolicyOnly && GrantRules.Allow(BucketDenials.CallerOf(Who).Uid, right, bucket, file);
 
-    /// <summary>No policy holds for root, and an owner can always repair his own.</summary>
+    /// <summary>Evaluates the bucket policy. Root is exempt, and the owner may always manage the policy.</summary>
     private PolicyEffect Evaluate(DirectoryRecord bucket, PolicyRequest? request) =>
         request is null
         || Who.IsRoot
@@ -103,7 +104,7 @@ internal sealed class GrantOperation(
 
     private Task<IFinal> RunAsAsync(VirtualIdentity identity) => (_inner = create(identity)).RunAsync(Context);
 
-    /// <summary>Null: he is banned or disabled, and has nothing to lend.</summary>
+    /// <summary>Returns the bucket owner's identity, or null if the owner is banned or disabled.</summary>
     private VirtualIdentity? OwnerOf(DirectoryRecord bucket)
     {
         var (users, (uid, gid)) = (Facts.Users(), bucket.Owner);

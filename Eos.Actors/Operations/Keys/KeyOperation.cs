@@ -8,20 +8,20 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>From a key of S3 to its directory.</summary>
+/// <summary>The base class of operations that resolve an S3 key to its directory.</summary>
 internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    /// <summary>How often directories are made again that others remove as empty meanwhile.</summary>
+    /// <summary>The max number of attempts to create directories that are concurrently pruned as empty.</summary>
     private const int MaxTries = 16;
 
-    /// <summary>The last part of the key.</summary>
+    /// <summary>The last segment of the key.</summary>
     protected string Name { get; } = request.At.Key[(request.At.Key.LastIndexOf('/') + 1)..];
 
-    /// <summary>The bucket, without symbolic links. Set before <see cref="RunInBucketAsync"/>.</summary>
+    /// <summary>The bucket's path, with symbolic links resolved. Set before <see cref="RunInBucketAsync"/>.</summary>
     protected EosPath Bucket { get; private set; } = EosPath.Root;
 
-    /// <summary>The directory of the key or of the parts, whether it is there or not.</summary>
+    /// <summary>The path of the key's directory or of the upload's parts directory, which may not exist.</summary>
     protected EosPath Folder { get; private set; } = EosPath.Root;
 
     protected sealed override async Task<IFinal> RunAsync()
@@ -55,8 +55,8 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
     protected abstract Task<IFinal> RunInBucketAsync();
 
-    /// <summary>Asks a directory that is reached without symbolic links.</summary>
-    /// <returns>Null: there is none.</returns>
+    /// <summary>Sends a message to a directory that must be reachable without following symbolic links.</summary>
+    /// <returns>The reply, or null if there is no such directory.</returns>
     protected async Task<Result<DirectoryProtocol.IReply?>> AskFolderAsync(
         EosPath folder,
         Func<DirectoryId, IForDirectory> message
@@ -71,7 +71,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         return new(reply is DirectoryProtocol.Gone or DirectoryProtocol.Unborn ? null : reply, null);
     }
 
-    /// <returns>Null: the key's directory is not there.</returns>
+    /// <returns>The lookup result, or null if the key's directory does not exist.</returns>
     protected async Task<Result<DirectoryProtocol.Found?>> LookUpAsync(string version)
     {
         var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.LookupKey(
@@ -84,9 +84,9 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     }
 
     /// <summary>
-    /// The file that an entry of a key stands for. A hard link is a null version, whatever its file was.
+    /// Resolves a key's entry to its file. A hard link is always a null version, even if its target was versioned.
     /// </summary>
-    /// <returns>Null: the name has gone.</returns>
+    /// <returns>The file, or null if the link was removed.</returns>
     protected async Task<FileRecord?> FileOfAsync(DirectoryId directory, FileRecord file) =>
         !file.IsHardLink ? file
         : await Shared.FindAsync(directory, file.Link) is { File.File: var shared }
@@ -96,8 +96,8 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
             }
         : null;
 
-    /// <summary>Makes <see cref="Folder"/> and what is missing above it.</summary>
-    /// <returns>Null: it is there.</returns>
+    /// <summary>Creates <see cref="Folder"/> and any missing parents.</summary>
+    /// <returns>An error response, or null if the directory now exists.</returns>
     protected async Task<IFinal?> MakeFoldersAsync()
     {
         var (depth, max) = (Folder.Names.Length, MaxTries * Folder.Names.Length);
@@ -116,7 +116,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         return null;
     }
 
-    /// <returns>False: the directory above it is missing.</returns>
+    /// <returns>False if the parent directory is missing.</returns>
     private async Task<Result<bool>> MakeFolderAsync(EosPath path)
     {
         var (reply, end) = await AskFolderAsync(path.Parent, parent => Lookup(parent, path.Name));
@@ -158,7 +158,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
             return false;
         var isMade =
             await AskAsync(Lookup(found.Directory, path.Name)) is DirectoryProtocol.Found { Entry: ChildEntry };
-        return isMade ? true : Refuse(refused, path); // somebody else may have been faster
+        return isMade ? true : Refuse(refused, path); // Another client may have created it first.
     }
 }
 
@@ -204,7 +204,6 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         };
     }
 
-    /// <param name="folder">The key's directory, which may be the bucket.</param>
     private async Task<DirectoryRecord?> ReadBucketAsync(DirectoryRecord? folder) =>
         folder?.Id == request.At.BucketId
             ? folder

@@ -10,17 +10,17 @@ using static Eos.Namespace.KeyCommands;
 namespace Eos.Operations;
 
 /// <summary>
-/// One page of keys. It walks from the least key that is wanted and leaps over what a common prefix stands for, so its
-/// time grows with the page. A directory without a key shows nothing. One that the caller may not
-/// read fails the listing, because sync tools delete what is not listed.
+/// Lists one page of keys. Starts at the first requested key and skips keys under a common prefix, so the cost depends
+/// on the page size. Directories without keys are omitted. An unreadable directory fails the listing, because sync
+/// tools delete what is not listed.
 /// </summary>
 internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
-    /// <summary>Questions for one answer, which empty directories could make many.</summary>
+    /// <summary>The max number of directory queries per response; empty directories could cause many.</summary>
     private const int MaxQueries = 2000;
 
-    /// <summary>Rows that are asked for where few may be needed.</summary>
+    /// <summary>The number of rows to request when only a few may be needed.</summary>
     private const int FewRows = 16;
 
     private const int FoldersAtOnce = 32;
@@ -43,7 +43,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         || _weight > KeyOrder.MaxWeight
         || (_questions > MaxQueries && HasMoved);
 
-    /// <summary>The way down to the least key may take more questions than an answer has.</summary>
+    /// <summary>Whether the cursor has advanced. Reaching the first key may exceed the query limit.</summary>
     private bool HasMoved => (_from, _afterVersion) != (request.Range.From, request.Range.AfterVersion);
 
     protected override async Task<IFinal> RunInBucketAsync()
@@ -72,7 +72,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
 
     private static bool IsBefore(string key, string other) => NameOrder.Instance.Compare(key, other) < 0;
 
-    /// <summary>Nothing before this key is wanted any more.</summary>
+    /// <summary>Advances the cursor to the given key, unless it is already past it.</summary>
     private void Reach(string key)
     {
         if (IsBefore(_from, key))
@@ -82,7 +82,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private bool HasPassed(string folder) =>
         IsBefore(folder, _from) && !_from.StartsWith(folder, StringComparison.Ordinal);
 
-    /// <param name="folder">What the keys in the directory begin with.</param>
+    /// <param name="folder">The prefix of all keys in the directory.</param>
     private ReadKeys Question(DirectoryId directory, string folder, int rows)
     {
         _questions++;
@@ -123,7 +123,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         }
     }
 
-    /// <returns>Rows of the page that were not leapt over.</returns>
+    /// <returns>The number of the page's rows that were not skipped.</returns>
     private async Task<int> TakeAsync(EosPath path, string folder, KeyPage page)
     {
         var ahead = new Dictionary<DirectoryId, DirectoryProtocol.IReply?>();
@@ -194,7 +194,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             ahead[question.Directory] = reply;
     }
 
-    /// <param name="stored">The entry of the row, which may be a hard link.</param>
+    /// <param name="stored">The row's stored record, which may be a hard link.</param>
     private void Add(KeyRow row, FileRecord? stored)
     {
         if (CommonPrefix(row.Key) is { } common)

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>One page of the unfinished uploads of a bucket, by their ids.</summary>
+/// <summary>Lists one page of a bucket's unfinished uploads, ordered by id.</summary>
 internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
@@ -34,7 +34,7 @@ internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity 
     }
 }
 
-/// <summary>Removes the directory of an upload's parts, past the recycle bin and without events.</summary>
+/// <summary>Removes an upload's parts directory, bypassing the recycle bin and firing no events.</summary>
 internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
@@ -59,7 +59,7 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
                 return Refuse(kept);
         }
 
-        // a part that is on its way keeps the directory, and removes it when it finds the upload gone
+        // A part still being uploaded keeps the directory alive, and removes it on finding the upload aborted.
         var left = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{Folder}", bucket.Self, parts, call));
         return left is null or { Why: Errno.Busy or Errno.NotEmpty or Errno.NoEntry } ? new Done(Op) : Refuse(left);
     }

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary><c>RENAME_EXCHANGE</c>. It needs what both renames would need.</summary>
+/// <summary>Implements <c>RENAME_EXCHANGE</c>, which must pass the checks of a rename in each direction.</summary>
 internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
@@ -98,7 +98,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
     }
 
-    /// <summary>What follows a rename into another directory.</summary>
+    /// <summary>Performs the follow-up work for an entry that moved to another directory.</summary>
     /// <returns>A warning, or null.</returns>
     private async Task<string?> ArriveAsync(Side from, Side to)
     {
@@ -120,7 +120,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
             : null;
     }
 
-    /// <param name="Path">Without links.</param>
+    /// <param name="Path">The path with links resolved.</param>
     private sealed record Side(EosPath Path, DirectoryProtocol.Found Found)
     {
         public DirectoryId Child => (Found.Entry as ChildEntry)?.Id ?? default;

@@ -8,21 +8,21 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Changes the <see cref="OpenState"/> of a file whose permissions are checked, and describes it.</summary>
+/// <summary>Updates and reports the <see cref="OpenState"/> of a file whose permissions were already checked.</summary>
 internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head with { Anchors = [] }, HeldFileOperation.Finder, facts, context)
 {
     /// <summary>
-    /// A file is granted this part of the quota that is left, or at least <see cref="MinGrant"/> bytes.
+    /// A file is granted the remaining quota divided by this, but at least <see cref="MinGrant"/> bytes.
     /// </summary>
     private const ulong GrantDivisor = 8,
         MinGrant = 64 << 10;
 
-    /// <summary>The ticket whose grant a new one takes over; null: there is none.</summary>
+    /// <summary>The previous ticket, whose quota grant the new ticket inherits, or null.</summary>
     public OpenTicket? Earlier { get; init; }
 
-    /// <summary>Ends the delegation of another mount before a file is opened.</summary>
-    /// <returns>What to answer while that lasts. Null: the file can be opened.</returns>
+    /// <summary>Recalls another mount's delegation before a file is opened.</summary>
+    /// <returns>The response to send while the recall is pending, or null if the file can be opened.</returns>
     public static IFinal? Recall(
         OpId op,
         DirectoryId directory,
@@ -37,8 +37,8 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         return Waiting(op);
     }
 
-    /// <param name="path">Without links. Null: the file is in no directory any more.</param>
-    /// <param name="rights">What the new ticket allows.</param>
+    /// <param name="path">The path with links resolved, or null if the file is no longer in any directory.</param>
+    /// <param name="rights">The rights that the new ticket grants.</param>
     public async Task<IFinal> HoldAsync(
         HoldFile request,
         DirectoryId directory,
@@ -71,7 +71,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
                 ? size + Math.Min(bytes, Math.Max(bytes / GrantDivisor, MinGrant))
                 : default(ulong?);
 
-        // What is buffered already was granted by the earlier ticket.
+        // Keep the earlier ticket's grant, which covers data that is already buffered.
         var kept = Earlier?.GrantedFor(file.Id, Facts.Now) ?? 0;
         var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Life)
         {

@@ -8,12 +8,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Holds a file by its path and the caller's permissions. <see cref="TicketOperation"/> needs neither.
+/// Holds a file open for a mount, by path and caller permissions. <see cref="TicketOperation"/> needs neither.
 /// </summary>
 internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
-    /// <summary>What a request must need, so that nobody holds a file that he cannot use.</summary>
+    /// <summary>Checks that a request asks for enough rights, so users hold only files they can access.</summary>
     public static bool IsValid(HoldFile request) =>
         request.Kind switch
         {

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>A request of a mount about one entry: a symbolic link is itself, a hard link its file.</summary>
+/// <summary>The base of mount requests for one entry. Hard links are resolved; symbolic links are not.</summary>
 internal abstract class MountOperation(IPathRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -33,7 +33,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
     protected Refusal? LimitOfChange(FoundEntry found) =>
         found is FoundFile ? Limits.ChangeFile(found.Path) : Limits.Open(found.Path);
 
-    /// <returns>Null: the caller has the rights.</returns>
+    /// <returns>An error, or null if the caller has the required rights.</returns>
     protected Refused? Judge(FoundEntry found, Rights needs)
     {
         var file = (found as FoundFile)?.Entry;
@@ -62,7 +62,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
     }
 }
 
-/// <summary>`lstat` and `access`.</summary>
+/// <summary>Implements <c>lstat</c> and <c>access</c>.</summary>
 internal sealed class LookOperation(Look request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
@@ -83,7 +83,7 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
             : status;
     }
 
-    /// <summary>POSIX lets `r` without `x` open a directory. Its listing is checked when it is read.</summary>
+    /// <summary>POSIX allows opening a directory with <c>r</c> but no <c>x</c>. Listing is checked later.</summary>
     private Rights NeedsFor(FoundEntry found) =>
         found is FoundDirectory { Record: var directory }
         && directory.IsPosix()
@@ -112,7 +112,7 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
         return new Status(Op, found.Path.ToString(), entry);
     }
 
-    /// <summary>Who sees a name sees its attributes, also if the directory of its file is closed to him.</summary>
+    /// <summary>Resolves a hard link. Its attributes are visible without access to the target's directory.</summary>
     protected override async Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
         request.Needs == Rights.None && await Shared.ShowAsync(link.Parent, link.Entry) is FileEntry file
             ? link with
@@ -122,7 +122,7 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
             : await base.FindFileOfAsync(path, link);
 }
 
-/// <summary>`utimensat`.</summary>
+/// <summary>Implements <c>utimensat</c>.</summary>
 internal sealed class ChangeTimesOperation(ChangeTimes request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
@@ -139,7 +139,7 @@ internal sealed class ChangeTimesOperation(ChangeTimes request, VirtualIdentity 
     }
 }
 
-/// <summary>`link`.</summary>
+/// <summary>Implements <c>link</c>.</summary>
 internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
@@ -210,12 +210,12 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         async Task<FileId> NextAsync() => new(await Context.NextNumberAsync(IdProtocol.Counter.File));
     }
 
-    /// <summary>By an earlier try of this request.</summary>
+    /// <summary>Checks whether an earlier attempt of this request created the link.</summary>
     private async Task<bool> WasMadeAsync(EosPath to) =>
         await LookAtAsync(to, Op) is ((_, { Entry: FileEntry { File: var link } }), null) && link.Open.Op == Op;
 }
 
-/// <summary>`fcntl` and `flock`.</summary>
+/// <summary>Implements <c>fcntl</c> and <c>flock</c> locks.</summary>
 internal sealed class HoldLocksOperation(HoldLocks request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {

@@ -8,13 +8,13 @@ using static Eos.Api.MountProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>The permissions that a user had for a file when a mount opened it. Gateways sign it.</summary>
+/// <summary>A gateway-signed record of the permissions that a user had for a file when a mount opened it.</summary>
 internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant Expires)
 {
-    /// <summary>Each renewal gives a new ticket, so this bounds only the silence of a mount.</summary>
+    /// <summary>The ticket's lifetime, which only limits the time between a mount's renewals.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromHours(1);
 
-    /// <summary>Buffered writes are committed well within this time.</summary>
+    /// <summary>The lifetime of a quota grant. Buffered writes are committed well within this time.</summary>
     public static readonly TimeSpan GrantLife = TimeSpan.FromMinutes(3);
 
     private static readonly Shape<OpenTicket> Codec = new(
@@ -35,12 +35,12 @@ internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant 
         }
     );
 
-    /// <summary>Up to this size the file is stored, even if other files use up the quota meanwhile.</summary>
+    /// <summary>The quota grant: the file may grow to this size even if other files use up the quota.</summary>
     public (ulong Size, FileId File, Instant Until) Grant { get; init; }
 
     public ulong GrantedFor(FileId file, Instant now) => file == Grant.File && now < Grant.Until ? Grant.Size : 0;
 
-    /// <returns>Null: the text is forged, expired, or another user's.</returns>
+    /// <returns>The ticket, or null if it is forged, has expired, or belongs to another user.</returns>
     public static OpenTicket? Verify(string? text, uint uid, CapabilityKeys? keys, Instant now) =>
         text?.Split('.') is [var body, var mac]
         && (IsSigned(body, mac, keys?.Current) || IsSigned(body, mac, keys?.Previous))

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Opens several small files of one directory, each with the checks of its own open.</summary>
+/// <summary>Opens several small files in one directory, applying the normal open checks to each.</summary>
 internal sealed class PrefetchOperation(Prefetch request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {

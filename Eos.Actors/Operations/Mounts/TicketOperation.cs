@@ -9,8 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Runs a mount's request for a file that it has open, wherever that is by now. The ticket takes the place of the
-/// permission checks, so the file is searched as root.
+/// Runs a mount's request for a file that it has open, even if the file has moved. The ticket replaces the permission
+/// checks, so the file is looked up as root.
 /// </summary>
 internal sealed class TicketOperation(
     OpenTicket ticket,
@@ -19,7 +19,7 @@ internal sealed class TicketOperation(
     OperationFacts facts
 ) : Operation(request.Head with { Anchors = [] }, HeldFileOperation.Finder, facts)
 {
-    /// <summary>How many rewrites of a file are followed.</summary>
+    /// <summary>The max number of successive rewrites of a file that are followed.</summary>
     private const int MaxSuccessors = 64;
 
     private readonly Head _head = request.Head with { Anchors = [], Open = null };
@@ -27,7 +27,7 @@ internal sealed class TicketOperation(
 
     protected override bool TakesDetached => true;
 
-    /// <returns>Null: the request has no valid ticket for what it does, and is checked as usual.</returns>
+    /// <returns>The operation, or null if no valid ticket applies and normal checks are needed.</returns>
     public static TicketOperation? For(IRequest request, VirtualIdentity who, OperationFacts facts)
     {
         if (OpenTicket.Verify(request.Head.Open?.Ticket, who.Uid, facts.SigningKeys(), facts.Now) is not { } ticket)
@@ -146,7 +146,7 @@ internal sealed class TicketOperation(
     }
 
     /// <param name="Named">The path for logs and errors.</param>
-    /// <param name="Real">Without links. Null: it is in no directory any more.</param>
+    /// <param name="Real">The path with links resolved, or null if the file is no longer in any directory.</param>
     private sealed record OpenedFile(EosPath Named, EosPath? Real, DirectoryProtocol.Found Answer)
     {
         public FileRecord File => ((FileEntry)Answer.Entry!).File;

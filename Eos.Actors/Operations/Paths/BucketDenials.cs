@@ -6,8 +6,8 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// The Deny statements of the buckets that a request of another protocol passes through. <see cref="GrantOperation"/>
-/// decides for S3, which says more about its requests. Mutable; belongs to one operation.
+/// Applies the Deny statements of the buckets on a non-S3 request's path. S3 requests carry more detail and use
+/// <see cref="GrantOperation"/>. Mutable; owned by one operation.
 /// </summary>
 internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
 {
@@ -15,7 +15,7 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
 
     private Dictionary<string, (EosPath Path, BucketPolicy Policy)>? _buckets;
 
-    /// <summary>For each hidden file, the hard link that has led to it.</summary>
+    /// <summary>Maps each hidden target file to the hard link through which it was reached.</summary>
     private Dictionary<string, EosPath>? _links;
 
     public bool IsEmpty => _buckets is null;
@@ -26,7 +26,7 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
         new(who.Uid == VirtualIdentity.NobodyId ? null : who.Uid, who.Name, who.Caller.Groups);
 
     /// <summary>
-    /// Whether the directory lies among the buckets, so that its policy must be known before it is asked.
+    /// Checks whether a directory is in the buckets directory, so that its policy must be loaded first.
     /// </summary>
     public bool Needs(EosPath directory) => directory.Names is ["eos", _, "s3", _] && !IsExempt;
 
@@ -38,7 +38,7 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
 
     public void FollowHardLink(EosPath link, EosPath file) => (_links ??= [])[$"{file}"] = link;
 
-    /// <summary>The file of hard links has the key of the link that was followed, or else any of its folder.</summary>
+    /// <summary>Checks an object. A hard link target counts as the link used, else as any key beside it.</summary>
     public Refusal? Object(EosPath path, params string[] actions)
     {
         if (IsEmpty || path.Role != EntryRole.HardLinkTarget)
@@ -58,7 +58,7 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
 
     private static string PrefixOf(string key) => key.Length == 0 ? "" : $"{key}/";
 
-    /// <summary>Versions and staged uploads count as the file that they belong to.</summary>
+    /// <summary>Builds the S3 key of a path. Versions and staged uploads map to the key of their file.</summary>
     private static string KeyOf(IEnumerable<string> names)
     {
         var key = new List<string>();

@@ -4,33 +4,33 @@ using System.Globalization;
 
 namespace Eos.Operations;
 
-/// <summary>How a place that serves routed paths is. The greater, the rather clients are sent there.</summary>
+/// <summary>The status of an endpoint that serves routed paths. Higher values are preferred for redirects.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EndpointStanding
 {
-    /// <summary>It does not answer, or says that it does not serve.</summary>
+    /// <summary>The endpoint does not respond, or reports that it is not serving.</summary>
     Offline = -1,
 
-    /// <summary>Nobody has asked it yet.</summary>
+    /// <summary>The endpoint has not been probed yet.</summary>
     Unknown = 0,
 
     Online = 1,
 
-    /// <summary>It has the master role of its instance.</summary>
+    /// <summary>The endpoint is the master of its instance.</summary>
     Master = 2,
 }
 
-/// <summary>One place that serves paths of another instance: written `host:port:http-port`.</summary>
+/// <summary>An endpoint that serves paths of another instance, written as <c>host:port:http-port</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Endpoint(string Host, int Port, int HttpPort)
 {
-    /// <summary>Of the configuration: prefix with a slash at its end, and endpoints with commas between.</summary>
+    /// <summary>The configuration section that maps slash-terminated prefixes to comma-separated endpoints.</summary>
     public const string Section = "route";
 
     private const int DefaultPort = 1094,
         DefaultHttpPort = 8000;
 
-    /// <summary>Reads `host[:port[:http-port]],…`; nothing if any of it is wrong.</summary>
+    /// <summary>Parses <c>host[:port[:http-port]],…</c>. Returns an empty array if any part is invalid.</summary>
     public static ImmutableArray<Endpoint> Parse(string text)
     {
         var found = ImmutableArray.CreateBuilder<Endpoint>();
@@ -64,7 +64,7 @@ public readonly record struct Endpoint(string Host, int Port, int HttpPort)
     }
 }
 
-/// <summary>How all endpoints are, as one node has seen them. Never leaves the process.</summary>
+/// <summary>The status of all endpoints as observed by one node. Never serialized.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndpointStandings(ImmutableDictionary<Endpoint, EndpointStanding> Known)
 {
@@ -73,7 +73,7 @@ public sealed record EndpointStandings(ImmutableDictionary<Endpoint, EndpointSta
     public EndpointStanding this[Endpoint endpoint] => Known.GetValueOrDefault(endpoint);
 
     /// <summary>
-    /// Where clients are sent: to the master, else to one that answers, the first that was named among equals.
+    /// Chooses the endpoint for a redirect: the master, otherwise one that is online. The first listed wins ties.
     /// </summary>
     public Endpoint Best(ImmutableArray<Endpoint> endpoints)
     {
@@ -81,7 +81,7 @@ public sealed record EndpointStandings(ImmutableDictionary<Endpoint, EndpointSta
         return endpoints.MaxBy(e => known.GetValueOrDefault(e));
     }
 
-    /// <summary>`*` before a master, `_` before what is offline, as EOS lists them.</summary>
+    /// <summary>Formats an endpoint like EOS, prefixed with <c>*</c> if master or <c>_</c> if offline.</summary>
     public string Marked(Endpoint endpoint) =>
         this[endpoint] switch
         {

@@ -7,18 +7,17 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Names of sub-directories and attributes of directories that this gateway has seen lately. Keyed by (directory id,
-/// name), so that renaming a directory touches one row. What is older than the time to live is not believed, unless the
-/// directory does not answer: then up to the grace. What this gateway changes itself is forgotten at once. Shared by
-/// workers, lock-free.
+/// A gateway's lock-free cache of subdirectory names and directory records, shared by its workers. Keyed by (directory
+/// id, name), so a directory rename affects one row. Rows expire after the TTL, but may be used for the grace period if
+/// the directory does not respond. The gateway's own changes invalidate rows at once.
 /// </summary>
 /// <remarks>
-/// No name leaves a directory without a change of its ctime. So one answer with the same ctime renews all its names.
+/// Removing a name always changes the directory's ctime, so one reply with the same ctime renews all its names.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 {
-    /// <summary>Attributes of so many bytes in memory count as another directory.</summary>
+    /// <summary>The size of attributes in memory, in bytes, that counts as one extra cached directory.</summary>
     private const int BytesOfOne = 8 << 10;
 
     private volatile int _size = size;
@@ -28,23 +27,23 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     private readonly ConcurrentDictionary<(DirectoryId, string), ChildRow> _children = new();
     private readonly ConcurrentDictionary<DirectoryId, RecordRow> _records = new();
 
-    /// <param name="Seen">When a directory said so.</param>
-    /// <param name="Until">So long it is believed without a question.</param>
+    /// <param name="Seen">The time of the directory's reply.</param>
+    /// <param name="Until">The time at which the row expires.</param>
     private sealed record RecordRow(DirectoryRecord Value, Instant Seen, Instant Until)
     {
-        /// <summary>Somebody has been sent to ask for the next one.</summary>
+        /// <summary>Whether a caller has already been chosen to refresh the row.</summary>
         public bool IsRenewing { get; init; }
     }
 
-    /// <param name="ParentChanged">The parent's ctime at that moment; null: it says nothing about this name.</param>
+    /// <param name="ParentChanged">The parent's ctime when cached, or null if the ctime cannot renew this row.</param>
     private sealed record ChildRow(ChildEntry Value, Instant Seen, Instant Until, Instant? ParentChanged)
     {
         public bool IsRenewedBy(RecordRow parent) => ParentChanged == parent.Value.Times.Changed;
     }
 
     /// <summary>
-    /// A directory and its child. Null: the caller asks the directory. One caller is sent to ask in the last quarter of
-    /// the time to live, or at its end all requests under way would ask.
+    /// Returns a cached directory and its child, or null if the caller must query the directory. One caller gets null
+    /// in the last quarter of the TTL, so that concurrent requests do not all query on expiry.
     /// </summary>
     public (DirectoryRecord Record, ChildEntry Child)? Find(DirectoryId directory, string name, Instant now)
     {
@@ -65,8 +64,8 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
         _records.TryGetValue(directory, out var row) && now < row.Until ? row.Value : null;
 
     /// <summary>
-    /// What the directory said last of itself and of that child, if that is not too long ago to go by while it does not
-    /// answer.
+    /// Returns the cached directory and child, even if expired, within the grace period. For use while the directory
+    /// does not respond.
     /// </summary>
     public (DirectoryRecord Record, ChildEntry Child)? Last(DirectoryId directory, string name, Instant now) =>
         _children.TryGetValue((directory, name), out var child)
@@ -76,10 +75,10 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
             ? (record.Value, child.Value)
             : null;
 
-    /// <param name="parentChanged">The parent's ctime in the same answer, if it had one.</param>
+    /// <param name="parentChanged">The parent's ctime from the same reply, if it included one.</param>
     public void Remember(DirectoryId parent, ChildEntry child, Instant now, Instant? parentChanged = null)
     {
-        // A coarse clock may give the next change the ctime of a recent one.
+        // Ignore a recent ctime, because a coarse clock may give the next change the same value.
         var settled = parentChanged + timeToLive <= now ? parentChanged : null;
         MakeRoom(_childCount, child.Seed);
         Put(_children, (parent, child.Name), new(child, now, now + timeToLive, settled), ref _childCount);
@@ -92,8 +91,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     }
 
     /// <summary>
-    /// The directory did not answer: what it said last is believed for another time to live, so that not every request
-    /// waits for it.
+    /// Extends the rows of an unresponsive directory by one TTL, so that not every request waits for it.
     /// </summary>
     public void Believe(DirectoryId directory, string name, Instant now)
     {
@@ -103,7 +101,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
             _records.TryUpdate(directory, record with { Until = now + timeToLive }, record);
     }
 
-    /// <summary>What was remembered, however old.</summary>
+    /// <summary>Removes a child from the cache and returns it, even if it had expired.</summary>
     public ChildEntry? Forget(DirectoryId parent, string name)
     {
         if (!_children.TryRemove((parent, name), out var row))
@@ -118,10 +116,10 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
             Interlocked.Decrement(ref _recordCount);
     }
 
-    /// <summary>How many directories are remembered, and at most.</summary>
+    /// <summary>The current and max number of cached directories.</summary>
     public (int Occupancy, int Size) Figures => (_records.Count, _size);
 
-    /// <summary>Another most; what is too much goes with the next that is learnt.</summary>
+    /// <summary>Sets the max number of directories. An overfull cache is cleared at the next insertion.</summary>
     public void Resize(int most) => _size = most;
 
     public void Clear()
@@ -134,7 +132,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     }
 
     /// <param name="count">
-    /// Goes up with a new row. The dictionary's own count stops all others for as long as it takes.
+    /// Incremented for a new row. The dictionary's own count would block all writers while it runs.
     /// </param>
     private static void Put<TKey, T>(ConcurrentDictionary<TKey, T> rows, TKey key, T row, ref int count)
         where TKey : notnull

@@ -7,47 +7,47 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Where a caller may go at all, whatever directories allow: nobody above the public levels only, the bearer of a token
-/// within its paths or scopes. Asked for each object that a request touches, by its path without symbolic links.
-/// Refused with EACCES; null: open. Mutable: learns where links lead. Belongs to one operation.
+/// Restricts paths regardless of directory permissions: the user <c>nobody</c> to the public levels, and a token bearer
+/// to the token's paths or scopes. Each check takes a path with symbolic links resolved and returns EACCES, or null if
+/// allowed. Mutable, because it records followed links; owned by one operation.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
 {
     private TokenScope? _scope = who.Caller.Token is { } token ? new TokenScope(token.Paths, token.Tree) : null;
 
-    /// <summary>What bucket policies deny, on the paths that were walked.</summary>
+    /// <summary>The Deny statements of the bucket policies on the paths resolved so far.</summary>
     internal BucketDenials Denials { get; init; } = new(who, SystemClock.Instance);
 
-    /// <summary>Nothing is closed to this caller.</summary>
+    /// <summary>Whether no path restrictions apply to the caller.</summary>
     public bool AreNone =>
         _scope is null && who.Scopes is null && who.Uid != VirtualIdentity.NobodyId && Denials.IsEmpty;
 
-    /// <summary>To see what has a name.</summary>
+    /// <summary>Checks whether the caller may look up a path.</summary>
     public Refusal? Look(EosPath path) => Check(path, (scope, text) => scope.Has(text));
 
-    /// <summary>To list a directory, or to change what it is.</summary>
+    /// <summary>Checks whether the caller may list a directory or change its metadata.</summary>
     public Refusal? Open(EosPath directory) =>
         Check(directory, (scope, text) => scope.HasDirectory(text)) ?? Denials.Listing(directory);
 
-    /// <summary>To make, change or take away a file or link of this name.</summary>
+    /// <summary>Checks whether the caller may create, change or remove a file or link at a path.</summary>
     public Refusal? ChangeFile(EosPath path) => CheckFile(path) ?? Denials.Object(path, "PutObject");
 
     internal Refusal? RemoveFile(EosPath path) => CheckFile(path) ?? Denials.Object(path, "DeleteObject");
 
-    /// <summary>To rename a file, or to give it a second name.</summary>
+    /// <summary>Checks whether the caller may rename a file or create a hard link to it.</summary>
     internal Refusal? TakeFile(EosPath path) => CheckFile(path) ?? Denials.Object(path, "GetObject", "DeleteObject");
 
-    /// <summary>To make or take away a directory of this name.</summary>
+    /// <summary>Checks whether the caller may create or remove a directory at a path.</summary>
     public Refusal? ChangeDirectory(EosPath path) =>
         Check(path, (scope, _) => scope.HasNamesIn(path.Parent.ToString()));
 
-    /// <summary>To move or remove a directory with all below it as one thing.</summary>
+    /// <summary>Checks whether the caller may move or remove a whole directory tree.</summary>
     public Refusal? TakeTree(EosPath path) =>
         Check(path, (scope, _) => scope.Tree && scope.HasNamesIn(path.Parent.ToString()))
         ?? Denials.Tree(path, "GetObject", "PutObject", "DeleteObject");
 
-    /// <summary>To say something to a directory. What is not listed here needs the whole directory.</summary>
+    /// <summary>Checks a message to a directory. Unlisted message types need access to the whole directory.</summary>
     public Refusal? Tell(EosPath directory, IForDirectory message) =>
         message switch
         {
@@ -60,12 +60,12 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
             _ => Open(directory),
         };
 
-    /// <summary>A symbolic link was followed that the bearer of a token cannot have placed.</summary>
+    /// <summary>Extends the token's scope across a symbolic link that the bearer cannot have created.</summary>
     public void Follow(EosPath link, EosPath target) => _scope = _scope?.After(link.ToString(), target.ToString());
 
     /// <summary>
-    /// A token says where its paths led when it was issued, and no link adds to that. An older token does not say it,
-    /// and follows root's links in root's directories.
+    /// Extends an older token's scope across a root-owned link in a root-owned directory. Newer tokens store their
+    /// resolved paths when issued, and links never extend them.
     /// </summary>
     internal void FollowLinkOfRoot(EosPath link, string target)
     {
@@ -73,7 +73,7 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
             Follow(link, path);
     }
 
-    /// <summary>To rename: the bearer must not be able to do more with an entry under its new name.</summary>
+    /// <summary>Checks a rename. The token must not allow more at the new path than at the old one.</summary>
     internal Refusal? Move(EosPath from, EosPath to, bool isDirectory)
     {
         if (who.Scopes is not { } scopes)

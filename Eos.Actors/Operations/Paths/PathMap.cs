@@ -4,15 +4,15 @@ using Eos.Instance;
 namespace Eos.Operations;
 
 /// <summary>
-/// The logical mapping of paths: the longest mapped prefix is replaced, once. Prefixes end at a slash.
+/// Applies logical path mappings: the longest mapped prefix is replaced once. Prefixes end at a slash.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PathMap
 {
-    /// <summary>Of the configuration: prefix and what it means, both with a slash at the end.</summary>
+    /// <summary>The configuration section that maps prefixes to replacements, both ending in a slash.</summary>
     public const string Section = "map";
 
-    /// <summary>The path that is meant. Cost: one look a name of the path, none when nothing is mapped.</summary>
+    /// <summary>Returns the mapped path. Costs one lookup per component, or none without mappings.</summary>
     public static string Apply(InstanceState instance, string path)
     {
         var rules = instance.Section(Section);
@@ -21,7 +21,7 @@ public static class PathMap
             : path;
     }
 
-    /// <summary>The longest prefix of a path, with the slash at its end, that is known; null if none is.</summary>
+    /// <summary>Returns a path's longest known prefix, with its trailing slash, or null if there is none.</summary>
     public static string? Longest(Func<string, bool> isKnown, int count, string path)
     {
         if (count == 0 || path.Length == 0 || path[0] != '/')
@@ -35,7 +35,7 @@ public static class PathMap
 
     public static string Ended(string path) => path.EndsWith('/') ? path : path + "/";
 
-    /// <summary>Absolute, and nothing in it that could be read in two ways.</summary>
+    /// <summary>Checks that a path is absolute and has no spaces, backslashes or dot segments.</summary>
     public static bool IsPlain(string path) =>
         path.StartsWith('/')
         && !path.Contains(' ', StringComparison.Ordinal)

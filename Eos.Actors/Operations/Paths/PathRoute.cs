@@ -4,13 +4,13 @@ using Eos.Instance;
 namespace Eos.Operations;
 
 /// <summary>
-/// Paths that another instance has: the longest routed prefix counts, and clients are sent to the best of its
-/// endpoints. Pure.
+/// Pure functions that route paths to other instances. The longest routed prefix wins, and clients are redirected to
+/// its best endpoint.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PathRoute
 {
-    /// <summary>Where a path is; null: here.</summary>
+    /// <summary>Returns the endpoint that serves a path, or null if this instance serves it.</summary>
     public static Endpoint? Find(InstanceState instance, EndpointStandings standings, string path)
     {
         var routes = instance.Section(Endpoint.Section);

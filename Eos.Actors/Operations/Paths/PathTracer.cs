@@ -7,15 +7,15 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Where a path leads now.</summary>
-/// <param name="Real">Without the links in the part that exists, and that the caller may enter.</param>
-/// <param name="Directories">Those of that part, from the top.</param>
+/// <summary>The result of resolving a path.</summary>
+/// <param name="Real">The path with links resolved, as far as it exists and the caller may enter it.</param>
+/// <param name="Directories">The directories of the resolved part, from the top down.</param>
 /// <param name="ForeignLink">
-/// A link on the way that belongs to neither root, the caller nor the owner of what it leads to. Null: there is none.
+/// A followed link that is not owned by root, the caller or the owner of its target, or null.
 /// </param>
 internal sealed record TracedPath(EosPath Real, ImmutableArray<DirectoryRecord> Directories, EosPath? ForeignLink);
 
-/// <summary>Resolves the path of a token at its issue, so that later changes of links do not move its scope.</summary>
+/// <summary>Resolves a token's path when it is issued, so that later changes to links do not alter its scope.</summary>
 internal sealed class PathTracer(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {

@@ -5,18 +5,18 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <summary>
-/// Only Eos gives an entry a role other than current, because it removes some of those with its own permissions. All
-/// paths here have no symbolic links. Null means that the name is allowed.
+/// Stops clients from creating entries with special roles, because Eos removes some of those with its own permissions.
+/// Each check takes a path with symbolic links resolved and returns null if the name is allowed.
 /// </summary>
 internal static class ReservedNames
 {
-    /// <summary>For a new directory, or a file that is written. Clients may stage their own uploads.</summary>
+    /// <summary>Checks the name of a new directory or a written file. Clients may stage their own uploads.</summary>
     public static Refusal? CheckCreate(EosPath path) =>
         EntryRoles.OfName(path.Name) is EntryRole.StagedUpload or EntryRole.Current
             ? CheckParents(path)
             : CheckTarget(path);
 
-    /// <summary>The same for a file. The target of hard links may be written, but only if it exists.</summary>
+    /// <summary>Checks the name of a written file. A hard link target may be written, but only if it exists.</summary>
     public static Refusal? CheckWrite(EosPath path) => MustExist(path) ? null : CheckCreate(path);
 
     public static Refusal? CheckUpdate(EosPath path) =>
@@ -24,7 +24,7 @@ internal static class ReservedNames
             ? new Refusal(Errno.NotPermitted, $"{path}: a version can't be changed")
             : null;
 
-    /// <summary>A directory among parts could be renamed later, and would take their exemptions with it.</summary>
+    /// <summary>Rejects directories among upload parts, as they would keep their exemptions if renamed.</summary>
     public static Refusal? CheckMakeDirectory(EosPath path) =>
         path.Role == EntryRole.UploadPart
             ? new Refusal(Errno.NotPermitted, $"{path}: an upload has only files")
@@ -32,7 +32,7 @@ internal static class ReservedNames
 
     public static bool MustExist(EosPath path) => EntryRoles.OfName(path.Name) == EntryRole.HardLinkTarget;
 
-    /// <summary>For a link or the new name of an entry. Neither lies among parts, where nothing is audited.</summary>
+    /// <summary>Checks a link's name or a rename target. Neither may be among the unaudited upload parts.</summary>
     public static Refusal? CheckTarget(EosPath path) =>
         EntryRoles.OfName(path.Name) == EntryRole.Current && path.Role != EntryRole.UploadPart
             ? CheckParents(path)

@@ -16,36 +16,34 @@ namespace Eos.Operations;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RecycleBin
 {
-    /// <summary>The section of the configuration that has its settings, by the names of `recycle config`.</summary>
+    /// <summary>The configuration section with the bin's settings, named as in <c>recycle config</c>.</summary>
     public const string Section = "recycle";
 
-    /// <summary>A directory whose files come into the bin; its value is the bin's path.</summary>
+    /// <summary>The attribute that enables the bin for a directory. Its value is the bin's path.</summary>
     public const string Key = "sys.recycle";
 
-    /// <summary>
-    /// A directory whose files come into the bin of a project: the number of the project's directory.
-    /// </summary>
+    /// <summary>The attribute that selects a project's bin. Its value is the id of the project's directory.</summary>
     public const string ProjectKey = "sys.forced.recycleid";
 
-    /// <summary>Permission bits of everything in the bin: it is seen through `eos recycle` only.</summary>
+    /// <summary>The mode of everything in the bin, which users access only through <c>eos recycle</c>.</summary>
     public const uint Mode = 0x1c0;
 
-    /// <summary>Entries of one dated folder; then comes the next index.</summary>
+    /// <summary>The max number of entries in one dated directory; further entries go to the next index.</summary>
     public const ulong FolderSize = 100_000;
 
-    /// <summary>Entries that a listing names at most.</summary>
+    /// <summary>The max number of entries in a listing.</summary>
     public const int MostListed = 100_000;
 
-    /// <summary>As whom the bin is filled, read and emptied.</summary>
+    /// <summary>The root identity that is used to fill, read and empty the bin.</summary>
     public static readonly VirtualIdentity Keeper = new(Caller.Root, "root", "localhost", Proof.ClusterKey);
 
     public static RecyclePolicy PolicyOf(InstanceState instance) => RecyclePolicy.Parse(instance.Section(Section));
 
-    /// <summary>`/eos/INSTANCE/proc/recycle`.</summary>
+    /// <summary>Returns <c>/eos/INSTANCE/proc/recycle</c>.</summary>
     public static EosPath Root(string instance) =>
         EosPath.Root.Child("eos").Child(instance).Child("proc").Child("recycle");
 
-    /// <summary>Where mirrors keep what they have replaced or removed.</summary>
+    /// <summary>Returns the directory in which mirrors keep the entries that they have replaced or removed.</summary>
     internal static EosPath RootOfMirrors(string instance) => Root(instance).Parent.Child("mirror");
 
     public static bool IsInside(EosPath path, EosPath root) =>
@@ -53,8 +51,8 @@ public static class RecycleBin
         && path.Names.AsSpan(0, root.Names.Length).SequenceEqual(root.Names.AsSpan());
 
     /// <summary>
-    /// Whether what is removed from a directory comes into the bin. ENODEV: the directory says so, but names another
-    /// place than the bin.
+    /// Checks whether entries removed from a directory go to the bin. Returns ENODEV if the directory's attribute names
+    /// a path other than the bin.
     /// </summary>
     public static (bool Takes, Refusal? Refusal) Takes(
         RecyclePolicy policy,
@@ -74,17 +72,17 @@ public static class RecycleBin
             : (false, new Refusal(Errno.NoDevice, $"{Key} is '{place}', the recycle bin is {root}"));
     }
 
-    /// <summary>The bin of what belongs to this owner in this directory.</summary>
+    /// <summary>Returns the name of the project or user bin for an owner's entries in a directory.</summary>
     public static string BinOf(DirectoryRecord directory, Owner owner) =>
         directory.Attributes.TryGetValue(ProjectKey, out var text) && ulong.TryParse(text, out var project)
             ? RecycleNames.ProjectBin(new DirectoryId(project))
             : RecycleNames.UserBin(owner.Uid);
 
-    /// <summary>Whether a thing in the bin is the caller's: nobody owns nothing.</summary>
+    /// <summary>Checks whether the caller owns an entry in the bin. The user <c>nobody</c> never does.</summary>
     public static bool IsOwn(VirtualIdentity who, Owner owner) =>
         who.Uid == owner.Uid && who.Uid != VirtualIdentity.NobodyId;
 
-    /// <summary>ENOSPC: the bin has no room for so much more.</summary>
+    /// <summary>Returns ENOSPC if the additional bytes or inodes would exceed the bin's limits.</summary>
     public static Refusal? Full(RecyclePolicy policy, TreeCounts used, ulong bytes, ulong inodes) =>
         (policy.Size > 0 && used.Bytes + bytes > policy.Size)
         || (policy.Inodes > 0 && used.Files + used.Directories + inodes > policy.Inodes)
@@ -92,7 +90,7 @@ public static class RecycleBin
             : null;
 
     /// <summary>
-    /// ENOSPC: the quota of the bin's directory, which is the project's (gid 99), does not allow so much more.
+    /// Returns ENOSPC if the additional usage would exceed the project quota (gid 99) of the bin's directory.
     /// </summary>
     public static Refusal? Exceeded(QuotaNode book, ImmutableArray<OwnerUsage> usage, ulong physical, ulong inodes)
     {
@@ -106,7 +104,7 @@ public static class RecycleBin
     }
 
     /// <summary>
-    /// Bytes that may go until emptying ends; 0: the bin is not fuller than its ratio, null: all that is too old goes.
+    /// Returns the max bytes to purge: 0 if usage is within the ratio, or null to purge all expired entries.
     /// </summary>
     public static ulong? TooMuch(RecyclePolicy policy, TreeCounts used)
     {
@@ -121,7 +119,7 @@ public static class RecycleBin
 
     private static double Share(ulong part, ulong whole) => whole == 0 ? 0 : (double)part / whole;
 
-    /// <summary>Who removed it and when.</summary>
+    /// <summary>Returns a JSON record of who removed an entry, and when.</summary>
     public static string Trace(VirtualIdentity who, Instant now) =>
         new JsonObject
         {
@@ -132,16 +130,16 @@ public static class RecycleBin
             ["time"] = now.Seconds,
         }.ToJsonString();
 
-    /// <summary>The attributes that an entry gets in the bin.</summary>
+    /// <summary>Returns the attributes that are set on an entry when it moves to the bin.</summary>
     internal static ImmutableSortedDictionary<string, string> Marks(EosPath path, VirtualIdentity who, Instant now) =>
         Gateway
             .GatewayProtocol.NoOptions.Add(RecycleNames.PathKey, $"{path}")
             .Add(RecycleNames.TraceKey, Trace(who.Author, now));
 
-    /// <summary>The moment in a trace; null: it has none.</summary>
+    /// <summary>Returns the removal time in a trace, or null if it has none.</summary>
     public static long? TimeOf(string trace) => Read(trace, "time");
 
-    /// <summary>The user in a trace; null: it has none.</summary>
+    /// <summary>Returns the uid in a trace, or null if it has none.</summary>
     internal static long? RemoverOf(string trace) => Read(trace, "uid");
 
     private static long? Read(string trace, string key)

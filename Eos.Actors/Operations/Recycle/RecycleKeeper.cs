@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Works in the recycle bin as its keeper: nobody else may do anything there.</summary>
+/// <summary>Accesses the recycle bin as root, because no other user has permissions there.</summary>
 internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
@@ -15,7 +15,7 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
 
     protected EosPath Bin => RecycleBin.Root(Facts.Settings.Instance);
 
-    /// <summary>What a directory of the bin says of itself. Null: it is not there.</summary>
+    /// <summary>Reads the record of a directory in the bin. Returns null if it does not exist.</summary>
     public async Task<Result<DirectoryProtocol.Found?>> LookAsync(EosPath path)
     {
         var ((_, reply), end) = await AskAtAsync(path, directory => Lookup(directory, ""));
@@ -24,10 +24,10 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
         return end is Refused { Why: Errno.NoEntry } ? new(null, null) : new(end);
     }
 
-    /// <summary>How much is in the bin; nothing if there is none yet.</summary>
+    /// <summary>Returns the bin's totals, which are zero if it does not exist yet.</summary>
     public async Task<TreeCounts> CountAsync() => (await LookAsync(Bin)).Value?.Tree ?? default;
 
-    /// <summary>ENOSPC, if the bin's settings or the quota of its directory leave no room for so much more.</summary>
+    /// <summary>Returns ENOSPC if the load would exceed the bin's limits or the quota of its directory.</summary>
     public async Task<Refusal?> CheckRoomAsync(BinLoad load)
     {
         var (bin, _) = await LookAsync(Bin);
@@ -41,8 +41,8 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
             : null;
     }
 
-    /// <summary>The folder of today that still has room; it is made if there is none.</summary>
-    /// <param name="bin">Whose: a name in the bin.</param>
+    /// <summary>Returns a directory for today that is not full, creating one if needed.</summary>
+    /// <param name="bin">The name of the user's or project's bin.</param>
     public async Task<Result<DirectoryId>> FindFolderAsync(string bin)
     {
         var names = RecycleNames.DatedFolder(Facts.Now, 0);
@@ -66,7 +66,7 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
     }
 
     /// <summary>
-    /// Puts an empty copy of a directory that was removed into the bin, so that a restore knows its permissions.
+    /// Puts an empty copy of a removed directory into the bin, so that its permissions can be restored.
     /// </summary>
     public async Task NoteDirectoryAsync(EosPath path, DirectoryRecord removed, VirtualIdentity who)
     {
@@ -88,10 +88,9 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
     }
 
     /// <summary>
-    /// Makes a directory of the bin, and what is missing above it. `proc` is everybody's to enter, the bin and all
-    /// below it nobody's.
+    /// Creates a directory in the bin and any missing parents. Everyone may enter <c>proc</c>, but only root the bin.
     /// </summary>
-    /// <returns>Null: it is there.</returns>
+    /// <returns>An error response, or null if the directory now exists.</returns>
     public async Task<IFinal?> MakeAsync(EosPath path) =>
         await MakeAsync(Bin.Parent, ModeOfProc)
         ?? await MakeAsync(Bin, RecycleBin.Mode)

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>What operations that use the recycle bin have in common.</summary>
+/// <summary>The base class of operations that use the recycle bin.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class RecycleOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
@@ -22,12 +22,12 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
 
     private protected RecycleKeeper Keeper => field ??= new RecycleKeeper(Facts, Context);
 
-    /// <summary>Changes something as the bin's keeper, under an operation id of this gateway.</summary>
+    /// <summary>Makes a change as root, under one of the gateway's own operation ids.</summary>
     protected Task<T> AsKeeperAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
         Facts.OwnIds.UseAsync(Caller.Root, change);
 
-    /// <summary>Why the caller could not remove the contents of a tree one by one. Null: it could.</summary>
-    /// <param name="checksRoot">Root may remove all but what is locked, which takes the walk.</param>
+    /// <summary>Checks that the caller could remove every entry in a tree. Returns null if so.</summary>
+    /// <param name="checksRoot">Whether to walk the tree for root too, to find locked entries.</param>
     private protected async Task<Refusal?> CheckContentsAsync(
         string path,
         EosPath real,
@@ -47,7 +47,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return check.Denied;
     }
 
-    /// <summary>Why the entry would not go as a whole. Null: it would.</summary>
+    /// <summary>Checks that an entry could be removed with all its contents. Returns null if so.</summary>
     private protected async Task<Refusal?> CheckRemovalAsync(
         EosPath real,
         DirectoryRecord above,
@@ -70,8 +70,8 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
             : null;
     }
 
-    /// <summary>A tree leaves its directory for the bin, as one thing.</summary>
-    /// <param name="owner">In whose bin it comes to lie.</param>
+    /// <summary>Moves a whole tree to the bin as one entry.</summary>
+    /// <param name="owner">The owner whose bin receives the tree.</param>
     protected async Task<Result<RecycleKey>> RecycleTreeAsync(
         EosPath path,
         DirectoryProtocol.Found parent,
@@ -103,8 +103,8 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return key;
     }
 
-    /// <summary>A file leaves its directory for the bin.</summary>
-    /// <param name="versions">Its versions, which are there already; null: it has none.</param>
+    /// <summary>Moves a file to the bin.</summary>
+    /// <param name="versions">The key of the file's versions, which are already in the bin, or null.</param>
     protected async Task<IFinal> RecycleFileAsync(
         EosPath path,
         DirectoryProtocol.Found parent,
@@ -136,7 +136,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return OutcomeOf(reply, path);
     }
 
-    /// <summary>A folder of the bin that has room for so much.</summary>
+    /// <summary>Returns a directory in the bin that can accept the given load.</summary>
     protected async Task<Result<DirectoryId>> FindRoomAsync(EosPath path, string bin, BinLoad load)
     {
         if (await Keeper.CheckRoomAsync(load) is { } full)
@@ -152,13 +152,13 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     protected ImmutableSortedDictionary<string, string> Marks(EosPath path) => RecycleBin.Marks(path, Who, Facts.Now);
 }
 
-/// <summary>How much comes into the bin.</summary>
-/// <param name="Physical">Bytes on disks.</param>
+/// <summary>The size of an entry that is added to the bin.</summary>
+/// <param name="Physical">The space used on disks, in bytes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BinLoad(ulong Bytes, ulong Physical, ulong Inodes)
 {
     public static BinLoad Measure(FileRecord file) => new(file.Content.Size, Usage.Measure(file).Physical, 1);
 
-    /// <summary>How its files are stored is not known: each byte counts once.</summary>
+    /// <summary>Measures a tree. The layouts of its files are unknown, so each byte counts once.</summary>
     public static BinLoad Measure(TreeCounts tree) => new(tree.Bytes, tree.Bytes, tree.Files + tree.Directories + 1);
 }

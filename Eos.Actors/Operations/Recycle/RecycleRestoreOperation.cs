@@ -8,13 +8,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>
-/// `recycle restore KEY`: a file or tree goes back to where it was. What has its name there by now stays, or takes
-/// another name.
-/// </summary>
-/// <param name="force">What is there is renamed; else EEXIST.</param>
-/// <param name="parents">Directories that are missing are made; else ENOENT.</param>
-/// <param name="versions">The versions of a file come with it.</param>
+/// <summary>Implements <c>recycle restore KEY</c>, which moves a file or tree back to its original path.</summary>
+/// <param name="force">Whether to rename an entry that now has that path, instead of failing with EEXIST.</param>
+/// <param name="parents">Whether to create missing parent directories, instead of failing with ENOENT.</param>
+/// <param name="versions">Whether to restore a file's versions too.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecycleRestoreOperation(
     Administer request,
@@ -26,7 +23,7 @@ public sealed class RecycleRestoreOperation(
     OperationFacts facts
 ) : RecycleOperation(request.Head, who, facts)
 {
-    /// <summary>So many entries of a tree that stay in the bin are named.</summary>
+    /// <summary>The max number of warnings about entries of a tree that remain in the bin.</summary>
     private const int MaxWarnings = 100;
 
     private readonly List<string> _lines = [];
@@ -34,7 +31,6 @@ public sealed class RecycleRestoreOperation(
 
     internal override string? RealNameOf(string text) => text.Length > 0 ? _restored : null;
 
-    /// <summary>Something in the bin.</summary>
     private sealed record Recycled(
         DirectoryId Folder,
         DirectoryEntry Entry,
@@ -77,7 +73,7 @@ public sealed class RecycleRestoreOperation(
         if (withVersions && RecycleKey.Parse(link) is { } versionsKey)
         {
             var brought = await RestoreAsync(versionsKey, withVersions: false);
-            if (brought is Refused { Why: not Errno.NoEntry }) // an earlier try may have brought them back
+            if (brought is Refused { Why: not Errno.NoEntry }) // An earlier attempt may have restored them.
                 return brought;
         }
 
@@ -86,7 +82,7 @@ public sealed class RecycleRestoreOperation(
         {
             Displaces = bucket is null ? null : new(null, null) { Bucket = bucket },
         };
-        // the home directory remembers that the request's own operation was done
+        // Use the request's own operation id, so that the target directory recognizes a retry.
         var moved =
             wanted == key
                 ? await MoveEntryAsync(order, Call with { Caller = Caller.Root })
@@ -96,7 +92,7 @@ public sealed class RecycleRestoreOperation(
         return moved;
     }
 
-    /// <summary>Where the indexes say that the number is.</summary>
+    /// <summary>Looks up the current path of a key's file or directory in the indexes.</summary>
     private async Task<EosPath?> FindPlaceAsync(RecycleKey wanted)
     {
         var spot = wanted.IsTree
@@ -107,7 +103,7 @@ public sealed class RecycleRestoreOperation(
             : null;
     }
 
-    /// <summary>What is at a place in the bin; null: nothing.</summary>
+    /// <summary>Returns the entry at a path in the bin, or null if there is none.</summary>
     private async Task<Recycled?> FindRecycledAsync(EosPath place)
     {
         var (folder, _) = await Keeper.LookAsync(place.Parent);
@@ -128,7 +124,7 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>
-    /// What is not in the bin may have been brought back by this very request, whose answer was lost.
+    /// Checks whether an earlier attempt of this request, whose response was lost, restored the entry.
     /// </summary>
     private async Task<bool> IsRestoredAsync(EosPath path)
     {
@@ -136,7 +132,7 @@ public sealed class RecycleRestoreOperation(
         if (end is not null || await FindRecycledAsync(path) is not { } restored)
             return false;
 
-        // The restore of a tree's contents may have been cut short.
+        // The restore of a tree's contents may have been interrupted.
         var isUnfinished =
             restored.Attributes.ContainsKey(RecycleNames.EmptiedKey)
             && (Who.IsRoot || RecycleBin.IsOwn(Who, restored.Owner));
@@ -147,8 +143,8 @@ public sealed class RecycleRestoreOperation(
         return true;
     }
 
-    /// <summary>It is there: what the bin has written on it goes.</summary>
-    /// <param name="isAsked">The request names it, and not something above or below it.</param>
+    /// <summary>Completes a restore by removing the bin's attributes from the entry.</summary>
+    /// <param name="isAsked">Whether this is the requested entry, rather than one of its parents or children.</param>
     private async Task FinishAsync(EosPath path, DirectoryId home, Recycled restored, bool isAsked)
     {
         if (isAsked && restored.Attributes.ContainsKey(RecycleNames.EmptiedKey))
@@ -195,8 +191,8 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>
-    /// Missing directories come back from the bin. One that is not there is made for the owner of the entry alone,
-    /// because nothing tells who was allowed in.
+    /// Restores missing parent directories from the bin. Any that are not in the bin are created with access only for
+    /// the entry's owner, because their original permissions are unknown.
     /// </summary>
     private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry)
     {
@@ -240,8 +236,8 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>
-    /// EPERM: it was somebody else's. In a project's bin everybody has what was his own, and the bin says itself who
-    /// may have the rest.
+    /// Returns EPERM if the entry is another user's. In a project's bin, users may restore their own entries, and the
+    /// bin's permissions govern the rest.
     /// </summary>
     private async Task<Refused?> CheckRightsAsync(RecycleKey wanted, EosPath place, Owner owner)
     {
@@ -259,7 +255,7 @@ public sealed class RecycleRestoreOperation(
         return Refuse(Errno.NotPermitted, $"{wanted}: to restore it is not permitted");
     }
 
-    /// <summary>The directory that it goes back to.</summary>
+    /// <summary>Returns the directory into which the entry is restored.</summary>
     private async Task<Result<DirectoryId>> FindHomeAsync(EosPath path, Recycled entry)
     {
         var (home, end) = await KnowAsync(path.Parent);
@@ -276,7 +272,9 @@ public sealed class RecycleRestoreOperation(
         return home.Directory;
     }
 
-    /// <summary>What has the name by now takes another one. Null: the name is free.</summary>
+    /// <summary>
+    /// Renames an entry that occupies the original path, if allowed. Returns null if the path is now free.
+    /// </summary>
     private async Task<Refused?> MakeRoomAsync(EosPath path, DirectoryId home, bool renames)
     {
         var reply = await AskAsync(Lookup(home, path.Name));

@@ -7,9 +7,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>One dated folder of the bin.</summary>
-/// <param name="Way">Bin, year, month, day and index.</param>
-/// <param name="Above">The directory of the day.</param>
+/// <summary>One dated directory of the recycle bin.</summary>
+/// <param name="Way">The path components: bin, year, month, day and index.</param>
+/// <param name="Above">The day's directory.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecycleFolder(ImmutableArray<string> Way, DirectoryRecord Above, ChildEntry Entry)
 {
@@ -18,9 +18,9 @@ public sealed record RecycleFolder(ImmutableArray<string> Way, DirectoryRecord A
     public DateOnly? Day => RecycleNames.DayOf(Way[1], Way[2], Way[3]);
 }
 
-/// <summary>One thing in the bin.</summary>
-/// <param name="Bytes">Of a tree: of all below it.</param>
-/// <param name="Deleted">In seconds.</param>
+/// <summary>One entry in the recycle bin.</summary>
+/// <param name="Bytes">The size of the file, or the total size of a tree.</param>
+/// <param name="Deleted">The time of removal, in Unix seconds.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecycleItem(
     RecycleFolder Folder,
@@ -34,9 +34,9 @@ public sealed record RecycleItem(
     string Trace
 );
 
-/// <summary>Goes through the bin as its keeper, one dated folder after the other, in the order of names.</summary>
-/// <param name="bins">Which bins.</param>
-/// <param name="date">Year, month, day and index, as many as are wanted.</param>
+/// <summary>Walks the dated directories of the recycle bin as root, in name order.</summary>
+/// <param name="bins">Selects the bins to walk, by name.</param>
+/// <param name="date">A filter of year, month, day and index, of which trailing parts may be omitted.</param>
 internal abstract class RecycleWalk(
     Predicate<string> bins,
     ImmutableArray<string> date,
@@ -46,10 +46,10 @@ internal abstract class RecycleWalk(
 {
     private const int Depth = 5;
 
-    /// <summary>Enough was seen.</summary>
+    /// <summary>Whether the walk should stop.</summary>
     protected bool IsDone { get; set; }
 
-    /// <returns>Why the bin can't be read. Null: it was.</returns>
+    /// <returns>An error if the bin cannot be read, otherwise null.</returns>
     public async Task<Refused?> RunAsync()
     {
         var (bin, end) = await LookAsync(Bin);
@@ -60,7 +60,7 @@ internal abstract class RecycleWalk(
 
     protected abstract Task VisitAsync(RecycleFolder folder);
 
-    /// <summary>All entries of a directory, page by page.</summary>
+    /// <summary>Reads all entries of a directory, page by page.</summary>
     protected async IAsyncEnumerable<DirectoryProtocol.Page> ReadAsync(DirectoryId directory)
     {
         for (var (after, hasMore) = ("", true); hasMore && !IsDone; )
@@ -77,7 +77,7 @@ internal abstract class RecycleWalk(
         }
     }
 
-    /// <summary>What a folder's entries are; names that the bin did not make are passed over.</summary>
+    /// <summary>Reads the items in a dated directory, skipping names that the bin did not create.</summary>
     protected async IAsyncEnumerable<RecycleItem> ReadItemsAsync(RecycleFolder folder)
     {
         await foreach (var page in ReadAsync(folder.Entry.Id))
@@ -136,8 +136,8 @@ internal abstract class RecycleWalk(
         depth == 0 ? bins(name) : depth > date.Length || name.TrimStart('0') == date[depth - 1].TrimStart('0');
 }
 
-/// <summary>`recycle ls`.</summary>
-/// <param name="fits">Asked for each thing.</param>
+/// <summary>Implements <c>recycle ls</c>.</summary>
+/// <param name="fits">Selects the items to list.</param>
 internal sealed class RecycleListing(
     Predicate<string> bins,
     ImmutableArray<string> date,
@@ -150,7 +150,7 @@ internal sealed class RecycleListing(
 
     public IReadOnlyList<RecycleItem> Items => _items;
 
-    /// <summary>There is more than a listing names.</summary>
+    /// <summary>Whether the listing was truncated at its size limit.</summary>
     public bool IsCut => IsDone;
 
     protected override async Task VisitAsync(RecycleFolder folder)
@@ -167,10 +167,10 @@ internal sealed class RecycleListing(
     }
 }
 
-/// <summary>Removes for good what fits.</summary>
-/// <param name="fits">Asked for each thing.</param>
-/// <param name="max">So many bytes are enough; null: all that fits goes.</param>
-/// <param name="isDry">Counts, and removes nothing.</param>
+/// <summary>Permanently removes items from the recycle bin.</summary>
+/// <param name="fits">Selects the items to remove.</param>
+/// <param name="max">The number of bytes after which to stop, or null to remove all selected items.</param>
+/// <param name="isDry">Whether to only count the items without removing them.</param>
 internal sealed class RecyclePurge(
     Predicate<string> bins,
     ImmutableArray<string> date,
@@ -186,21 +186,21 @@ internal sealed class RecyclePurge(
     public ulong Bytes { get; private set; }
 
     /// <summary>
-    /// The only entry that fits, and the client's operation. The entry is removed under that id, so a retry succeeds.
+    /// The single entry to purge and the client's operation, whose id the removal uses so that a retry succeeds.
     /// </summary>
     public (RecycleKey Key, DirectoryProtocol.Call Call)? Only { get; init; }
 
     private const int SiblingsAtOnce = 8;
 
-    /// <summary>So many fit into one report, also with long paths.</summary>
+    /// <summary>The number of errors that fit into one report, even with long paths.</summary>
     private const int MaxReported = 100;
 
     /// <summary>
-    /// What is left of what was to be removed, and why, by the paths that it had: the first <see cref="MaxReported"/>.
+    /// The first <see cref="MaxReported"/> errors for entries that could not be removed, with their original paths.
     /// </summary>
     public IReadOnlyList<Refusal> Left => _left;
 
-    /// <summary>How many could not be removed.</summary>
+    /// <summary>The number of entries that could not be removed.</summary>
     public ulong Kept { get; private set; }
 
     private readonly List<Refusal> _left = [];
@@ -227,7 +227,7 @@ internal sealed class RecyclePurge(
             Count(item.Key);
         }
         if (!isDry && folder.Day is { } day && day < DateOnly.FromDateTime(Facts.Now.ToDateTimeOffset().UtcDateTime))
-            await WithOwnIdAsync(own => // stays if something is left
+            await WithOwnIdAsync(own => // Fails harmlessly if it is not empty.
                 RemoveDirectoryAsync(folder.Entry.Name, folder.Above, folder.Entry, own)
             );
     }
@@ -244,7 +244,7 @@ internal sealed class RecyclePurge(
         await AskAsync(Lookup(folder.Entry.Id, "", call.Op))
             is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done };
 
-    /// <returns>False: something of it is left.</returns>
+    /// <returns>False if any part of the item remains.</returns>
     private async Task<bool> RemoveAsync(RecycleItem item)
     {
         if (item.Entry is ChildEntry tree && !await EmptyAsync(item.Parent, tree, item.Path, SiblingsAtOnce))
@@ -260,7 +260,7 @@ internal sealed class RecyclePurge(
         }
     }
 
-    /// <param name="files">Names, and the paths that they had.</param>
+    /// <param name="files">The files' names and original paths.</param>
     private async Task<bool> RemoveFilesAsync(DirectoryId directory, IReadOnlyList<(string Name, string Path)> files)
     {
         var replies = await ChangeEachAsync(files, (file, call) =>
@@ -294,8 +294,8 @@ internal sealed class RecyclePurge(
         DirectoryProtocol.Call call
     ) => Note(await RemoveDirectoryAsync(path, above, tree, call) is { Why: not Errno.NoEntry } left ? left : null);
 
-    /// <summary>Removes the files, then the directories.</summary>
-    /// <param name="width">So many of its directories are removed at once.</param>
+    /// <summary>Empties a directory: removes its files, then its subdirectories.</summary>
+    /// <param name="width">The max number of subdirectories that are removed concurrently.</param>
     private async Task<bool> EmptyAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
     {
         Learn(above.Id, tree);

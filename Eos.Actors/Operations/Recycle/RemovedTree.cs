@@ -3,16 +3,16 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>Finds the entries of the bin that belong to a tree which a mount has removed one by one. Pure.</summary>
+/// <summary>Pure functions that find the bin's entries for a tree that a mount removed entry by entry.</summary>
 internal static class RemovedTree
 {
     /// <summary>The longest pause between two removals of one `rm -r`, in seconds.</summary>
     private const int MaxPause = 60;
 
     /// <summary>
-    /// What the same user has removed below a directory just before it, each directory before its entries.
+    /// Returns the entries that the same user removed below a directory just before removing it, parents first.
     /// </summary>
-    /// <param name="below">The entries of the bin whose paths lie below the directory's.</param>
+    /// <param name="below">The bin's entries whose original paths are below the directory.</param>
     public static IEnumerable<RecycleItem> ContentsOf(string trace, IEnumerable<RecycleItem> below)
     {
         var (remover, since) = (RecycleBin.RemoverOf(trace), RecycleBin.TimeOf(trace) ?? 0);
@@ -30,14 +30,14 @@ internal static class RemovedTree
             contents.Add(item);
         }
 
-        // Versions come with their file.
+        // Versions are restored with their file.
         return contents
             .Where(item => !EosPath.OfOwn(item.Path).Role.IsFileHistory())
             .DistinctBy(item => item.Path)
             .OrderBy(item => item.Path, StringComparer.Ordinal);
     }
 
-    /// <summary>The directory that had a path when an entry was removed from it. Null: the bin has none.</summary>
+    /// <summary>Finds in the bin the directory that was at a path when an entry was removed, or null.</summary>
     public static RecycleItem? DirectoryAt(EosPath path, long removed, IEnumerable<RecycleItem> items) =>
         items
             .Where(item =>

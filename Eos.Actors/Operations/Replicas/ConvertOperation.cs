@@ -12,8 +12,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Has the bytes of a file stored in another layout: places are chosen, the directory stores the open, and the head of
-/// the new places copies.
+/// Converts a file to another layout: new locations are chosen, the directory records the open, and the head of the new
+/// locations copies the data.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, OperationFacts facts)
@@ -77,7 +77,7 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
             : null;
     }
 
-    /// <summary>In the space where the file is; places that it has may be among them.</summary>
+    /// <summary>Chooses new locations in the file's current space. They may include its current locations.</summary>
     private (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(FoundFile found, FsId home)
     {
         var space = Facts.View().Filesystems[home].Report.Identity.Space;

@@ -6,15 +6,15 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>A file of which replicas or stripes are to be dropped.</summary>
-/// <param name="Candidates">The online filesystems whose replicas may stay.</param>
-/// <param name="Capability">For reading the file; it names all its online filesystems.</param>
+/// <summary>A request to drop replicas or stripes of a file.</summary>
+/// <param name="Candidates">The online filesystems whose replicas may be kept.</param>
+/// <param name="Capability">A read capability that lists all online filesystems of the file.</param>
 internal sealed record DropRequest(FileRecord File, ImmutableArray<FsId> Candidates, string Capability);
 
-/// <summary>Nothing is dropped before the replicas that stay have been read whole and found right.</summary>
+/// <summary>Ensures that nothing is dropped until the remaining replicas have been read in full and verified.</summary>
 internal sealed class DropGuard(IOperationContext context, OpId request)
 {
-    /// <summary>The good ones among the candidates of each file, in the order of the candidates.</summary>
+    /// <summary>Verifies each file's candidates and returns the good ones, in their original order.</summary>
     public async Task<ImmutableArray<DirectoryProtocol.VerifiedReplicas>> VerifyAsync(
         params IReadOnlyList<DropRequest> drops
     )
@@ -36,8 +36,8 @@ internal sealed class DropGuard(IOperationContext context, OpId request)
         ];
     }
 
-    /// <summary>Why the drop would leave too few good replicas; null: it does not. Bad ones get repaired.</summary>
-    /// <param name="needed">How many good ones must stay.</param>
+    /// <summary>Returns null if enough good replicas remain; else repairs bad ones and returns an error.</summary>
+    /// <param name="needed">The number of good replicas that must remain.</param>
     public Refusal? RefuseOrRepair(DropRequest drop, DirectoryProtocol.VerifiedReplicas verified, int needed)
     {
         if (verified.Good.Length >= needed)

@@ -2,7 +2,7 @@ using Eos.Kv;
 
 namespace Eos.Operations;
 
-/// <summary>Finds rows of an index by their keys. Keys that lie near each other share one reading.</summary>
+/// <summary>Looks up index rows by key. Nearby keys share one read.</summary>
 internal static class IndexProbe
 {
     private const int PageSize = 256;
@@ -13,9 +13,9 @@ internal static class IndexProbe
     );
 
     /// <summary>
-    /// The things whose keys have no row, or one that does not fit. None if the instance keeps no rows.
+    /// Returns the items whose row is missing or does not match, or none if the instance stores no index rows.
     /// </summary>
-    /// <param name="keyOf">All keys of the index have this length.</param>
+    /// <param name="keyOf">Returns an item's key, which must have the same length as all keys in the index.</param>
     public static async Task<List<T>> FindMissingAsync<T>(
         IOperationContext context,
         string index,
@@ -43,7 +43,7 @@ internal static class IndexProbe
                     missing.Add(next.Thing);
             }
 
-            // keys that lie far apart have no use for long pages
+            // Read smaller pages when the keys are far apart.
             size = before - left.Count > 1 ? PageSize : Math.Max(size / 2, SmallestPage);
         }
 

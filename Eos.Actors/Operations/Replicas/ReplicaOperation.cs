@@ -12,23 +12,23 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// What the verbs about replicas have in common: the file, as root, and a capability that tells filesystems what its
-/// bytes are and where.
+/// The base class of replica commands. Looks up the file, requires root, and builds the capability that describes the
+/// file's contents and locations to filesystems.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ReplicaOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
-    /// <summary>How long a command waits for what it has ordered. What takes longer goes on by itself.</summary>
+    /// <summary>How long a command waits for its orders. Orders that take longer continue in the background.</summary>
     internal TimeSpan Timeout { get; init; } = facts.Settings.RequestDeadline / 2;
 
-    /// <summary>Of a service: its transfers yield to users.</summary>
+    /// <summary>Whether transfers yield to user traffic, as those of background services do.</summary>
     private protected virtual bool IsBackground => false;
 
-    /// <summary>Of a service: bytes a second of each transfer at most; 0: any number.</summary>
+    /// <summary>The max rate of each transfer of a service, in bytes per second, or 0 for no limit.</summary>
     private protected virtual ulong Bandwidth => 0;
 
-    /// <summary>The path that a text means, and the file there. Only root may arrange replicas.</summary>
+    /// <summary>Resolves a path argument to its file. Fails unless the caller is root.</summary>
     protected async Task<Result<(EosPath Path, FoundFile File)>> FindFileAsync(string text)
     {
         var (path, refused) = await ParseAsync(text);
@@ -44,7 +44,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         return (path, file);
     }
 
-    /// <summary>The places of the file that serve now, the best first.</summary>
+    /// <summary>Returns the file's locations that can currently be read, best first.</summary>
     protected ImmutableArray<FsId> Serving(FileRecord file) =>
         Access.Order(
             ViewRules.Holders(Facts.View(), file.Content.Locations, Facts.Now, Facts.Settings.OfflineAfter),
@@ -78,9 +78,9 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             }
         );
 
-    /// <summary>Gives the orders of a command and waits for them.</summary>
-    /// <param name="sequel">The job that sees the work through if it takes longer, also after a restart.</param>
-    /// <returns>The first failure, or the name of the job: `SERVICE FXID`. Neither: all are done.</returns>
+    /// <summary>Sends a command's orders and waits for them.</summary>
+    /// <param name="sequel">The job that finishes the work if it takes longer, even across a restart.</param>
+    /// <returns>The first failure, or the job's name as <c>SERVICE FXID</c>. Both are null if done.</returns>
     private protected async Task<(Refusal? Failure, string? Job)> AwaitOrdersAsync(
         ImmutableArray<ReplicaOrder> orders,
         string service,
@@ -95,32 +95,32 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         return (null, goesOn ? await QueueAsync(service, sequel) : null);
     }
 
-    /// <summary>The job that reads all copies of a file, and makes the bad ones again.</summary>
+    /// <summary>Creates the job that verifies all copies of a file and recreates the bad ones.</summary>
     private protected StoredJob RepairOf(FileRecord file) => new(file.Id, "", "verify and repair", file.Open, Op);
 
-    /// <returns>The name of the job; null: no master has taken it.</returns>
+    /// <returns>The job's name, or null if no master accepted it.</returns>
     private protected async Task<string?> QueueAsync(string service, StoredJob job) =>
         await RunnerProtocol.QueueAsync(Context, service, job, Facts.Settings.NodePatience)
             ? $"{service} {job.File}"
             : null;
 
-    /// <summary>Where a new replica or stripe is read from, the first choice first.</summary>
-    /// <param name="moves">The source comes last then: a repair of it would bring it back after the move.</param>
+    /// <summary>Returns the sources for a new replica or stripe, in order of preference.</summary>
+    /// <param name="moves">Whether to put the source last, as repairing it would undo the move.</param>
     private protected ImmutableArray<FsId> SourcesOf(FileRecord file, FsId source, bool moves)
     {
         var others = Serving(file).Remove(source);
         return moves ? [.. others, source] : [source, .. others];
     }
 
-    /// <summary>The replica on one filesystem is to go, and all others are to stay.</summary>
+    /// <summary>Creates a request to drop the replica on one filesystem and keep all others.</summary>
     private protected DropRequest DropOf(EosPath path, DirectoryId parent, FileRecord file, FsId fs)
     {
         var serving = Serving(file);
         return new DropRequest(file, serving.Remove(fs), Capability(path, parent, file, serving));
     }
 
-    /// <summary>The size of a file without its holes, which only a filesystem knows; else its full size.</summary>
-    /// <param name="sources">Where a copy would be read from, the first choice first.</param>
+    /// <summary>Queries a filesystem for a file's size without its holes. Falls back to the full size.</summary>
+    /// <param name="sources">The sources for a copy, in order of preference.</param>
     private protected async Task<ulong> MeasureStoredSizeAsync(FoundFile found, IEnumerable<FsId> sources)
     {
         var file = found.Record;
@@ -134,8 +134,8 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         return size - Math.Min(size, result.HoleBytes * (ulong)file.Content.Layout.Needed);
     }
 
-    /// <summary>Why the second filesystem can't fetch the file's bytes from the first; null: it can.</summary>
-    /// <remarks>The file may have holes, so the target itself decides whether it fits.</remarks>
+    /// <summary>Checks that the target filesystem can copy the file from the source. Returns null if so.</summary>
+    /// <remarks>The file may be sparse, so the target itself decides whether it fits.</remarks>
     protected Refusal? WhyNot(FileRecord file, FsId source, FsId target)
     {
         var there = ViewRules
@@ -153,8 +153,8 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             : null;
     }
 
-    /// <summary>Has the directory store the open of a conversion.</summary>
-    /// <returns>The capability to write the new places.</returns>
+    /// <summary>Records the open of a conversion in the directory.</summary>
+    /// <returns>The capability to write to the new locations.</returns>
     private protected async Task<Result<string>> OpenConversionAsync(
         FoundFile found,
         LayoutId layout,

@@ -12,17 +12,17 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// `file adjustreplica`. Replicas that serve are looked at too: one whose bytes are gone is made again by its
-/// filesystem.
+/// Implements <c>file adjustreplica</c>. Online replicas are checked too, and their filesystems recreate any whose data
+/// is missing.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
-    /// <summary>How long a copy off a drained node waits for a change, whose commit it would make fail.</summary>
+    /// <summary>How long a copy off a drained node waits for an update, whose commit it would break.</summary>
     private static readonly TimeSpan LeavingYield = TimeSpan.FromSeconds(5);
 
-    /// <summary>Filesystems whose copies are made elsewhere, as if they did not serve.</summary>
+    /// <summary>The filesystems to treat as offline, so that their copies are recreated elsewhere.</summary>
     internal ImmutableArray<FsId> Leaving { get; init; } = [];
 
     protected override async Task<IFinal> RunAsync()
@@ -56,7 +56,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
             return await DropSurplusAsync(path, found, new DropRequest(file, serving, text));
 
         Context.Order([.. serving.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false))]);
-        // of several copies, the first would change the places that the others expect
+        // Use a condition only for a single copy; the first of several would change the expected locations.
         var yields = !Leaving.IsEmpty && plan.Restorations.Length == 1;
         var copies = plan.Restorations.Select(
             (r, i) =>
@@ -78,7 +78,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
         );
     }
 
-    /// <summary>Keeps as many good replicas as the layout has. All others are dropped.</summary>
+    /// <summary>Keeps as many good replicas as the layout requires and drops all others.</summary>
     private async Task<IFinal> DropSurplusAsync(EosPath path, FoundFile found, DropRequest drop)
     {
         var content = drop.File.Content;
@@ -87,7 +87,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
         if (guard.RefuseOrRepair(drop, verified, content.Layout.Stripes) is { } refusal)
             return Refuse(refusal, path);
 
-        // it is not known here which stripe is on which filesystem, so all good ones stay
+        // The stripe index on each filesystem is unknown at this point, so keep all good stripes.
         if (!content.Layout.IsCoded)
             verified = verified with { Good = verified.Good[..content.Layout.Stripes] };
         var surplus = content.Locations.RemoveRange(verified.Good);
@@ -101,7 +101,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
     }
 }
 
-/// <summary>`file verify`.</summary>
+/// <summary>Implements <c>file verify</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
@@ -124,7 +124,7 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
         if (request.Corrects != 0 && found.Record.Content.Layout.IsCoded)
             return Refuse(Errno.NotSupported, $"{path}: no single stripe can say what the file is");
         if (request.Corrects != 0)
-            asked = [asked[0]]; // several could say several things
+            asked = [asked[0]]; // Several replicas could disagree.
         var text = Capability(path, found.Parent, found.Record, serving);
         if (request is { Corrects: 0, Glance: false, Rate: 0 })
         {
@@ -138,7 +138,7 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
         return new Arranged(Op, await ExamineAsync(found.Record, asked, text));
     }
 
-    /// <summary>A job would read at full speed, and undo a correction: so it follows only a copy that is bad.</summary>
+    /// <summary>Checks copies. Jobs read at full speed and undo corrections, so only a bad copy gets one.</summary>
     private async Task<ImmutableArray<ReplicaWork>> ExamineAsync(
         FileRecord file,
         ImmutableArray<FsId> places,
@@ -174,8 +174,8 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
             };
     }
 
-    /// <summary>What a filesystem can't repair, the service may make on another.</summary>
-    /// <returns>The job that goes on; null: none does.</returns>
+    /// <summary>Repairs copies in place, or else lets the repair service recreate them elsewhere.</summary>
+    /// <returns>The name of the job that continues the work, or null if there is none.</returns>
     private async Task<string?> RepairAsync(FileRecord file, ImmutableArray<FsId> places, string capability)
     {
         var orders = places.Select(fs => new ReplicaOrder(fs, Op, OrderKind.Repair, file.Id, capability));
@@ -185,9 +185,7 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
     }
 }
 
-/// <summary>
-/// `file replicate` and `file move`: the filesystem that is to have the replica fetches it, and tells the directory.
-/// </summary>
+/// <summary>Implements <c>file replicate</c> and <c>file move</c>; the target pulls the replica.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
@@ -219,7 +217,7 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
     }
 }
 
-/// <summary>`file layout`.</summary>
+/// <summary>Implements <c>file layout</c>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
@@ -240,7 +238,7 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
             : Refuse(reply, path);
     }
 
-    /// <summary>Replicas stay in the group of those that are there.</summary>
+    /// <summary>Warns if the layout does not fit the file's group, which must hold any new replicas too.</summary>
     private string WarningOf(LayoutId layout, ImmutableArray<FsId> locations)
     {
         var home = locations
@@ -269,7 +267,7 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
         if (stripes is < 1 or > LayoutPolicy.MaxStripes)
             return (now, new Refusal(Errno.Invalid, $"{stripes} stripes: 1 to {LayoutPolicy.MaxStripes}"));
         if (stripes > 1)
-            type = LayoutType.Replica; // a plain file has one
+            type = LayoutType.Replica; // A plain layout has only one copy.
         return (
             LayoutId.Create(
                 type,
@@ -282,7 +280,7 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
     }
 }
 
-/// <summary>`file drop`: the file must stay readable from good replicas or stripes.</summary>
+/// <summary>Implements <c>file drop</c>. The file must remain readable from good replicas or stripes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DropReplicaOperation(DropReplica request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
@@ -296,7 +294,7 @@ public sealed class DropReplicaOperation(DropReplica request, VirtualIdentity wh
         var guard = new DropGuard(Context, Op);
         DirectoryProtocol.VerifiedReplicas? verified = null;
 
-        // without a replica there the directory answers: it knows a repetition of a drop that is done
+        // If there is no such replica, let the directory reply, since it recognizes a retry of a completed drop.
         if (file.Content.Locations.Contains(request.Fs))
         {
             if (ReplicaRules.WhyNeeded(file, found.Entry.Name, request.Fs) is { } needed)

@@ -4,8 +4,8 @@ using Eos.Identity;
 namespace Eos.Operations;
 
 /// <summary>
-/// How much one find may find: what `access set limit N rate:user|group:NAME:FindFiles|FindDirs` says, else the
-/// gateway's settings. 0: no limit.
+/// The max results of one <c>find</c>, from <c>access set limit N rate:user|group:NAME:FindFiles|FindDirs</c> or else
+/// the gateway's settings. 0 means no limit.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FindLimits(ulong Files, ulong Directories)
@@ -16,8 +16,8 @@ public readonly record struct FindLimits(ulong Files, ulong Directories)
     public static readonly FindLimits None = new(0, 0);
 
     /// <summary>
-    /// Administrators and sudoers have none. For others the user's rule counts before the group's, and both before
-    /// those for all.
+    /// Returns a caller's limits; administrators and sudoers have none. A user rule takes precedence over a group rule,
+    /// and both over wildcard rules.
     /// </summary>
     public static FindLimits Find(AccessBook book, VirtualIdentity who, UserBook users, GatewaySettings settings)
     {
@@ -36,7 +36,7 @@ public readonly record struct FindLimits(ulong Files, ulong Directories)
                 .FirstOrDefault(max => max is not null);
     }
 
-    /// <summary>Whether that is more than may be found.</summary>
+    /// <summary>Checks whether the given counts exceed the limits.</summary>
     public bool AreOver(ulong files, ulong directories) =>
         (Files > 0 && files > Files) || (Directories > 0 && directories > Directories);
 }

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>`find`: what does not fit is not sent.</summary>
+/// <summary>Implements <c>find</c>. Entries are filtered on the server.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FindOperation(Find request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -62,7 +62,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
 
         public required SharedFiles Shared { get; init; }
 
-        /// <summary>More was found than may be.</summary>
+        /// <summary>Whether the results exceed the limits.</summary>
         public bool HasEnough => limits.AreOver(report.Files, report.Directories);
 
         public TreeStep Plan(TreeNode directory) => rules.Plan(directory.Entry?.Name ?? "", directory.Depth);
@@ -102,7 +102,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
                 Add(directory.PathOf(file.Name), directory.Id, file);
         }
 
-        /// <summary>A hard link is shown as its file.</summary>
+        /// <summary>Adds a file to the results. A hard link is shown as its target file.</summary>
         public async Task AddAsync(string path, DirectoryId parent, FileEntry entry)
         {
             if (await Shared.ShowAsync(parent, entry) is FileEntry file)

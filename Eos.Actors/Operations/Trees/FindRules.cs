@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Whether an entry is what a `find` looks for. Made once for a query.</summary>
+/// <summary>Decides whether an entry matches a <c>find</c> query. Created once per query.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FindRules
 {
@@ -25,7 +25,7 @@ public sealed class FindRules
         _name = name;
     }
 
-    /// <summary>What is asked of directories needs more than their names.</summary>
+    /// <summary>Whether the query needs the records of directories, not just their names.</summary>
     public bool NeedsDirectories =>
         _query.Directories
         && (
@@ -44,7 +44,7 @@ public sealed class FindRules
             || _query.FaultyAcl
         );
 
-    /// <summary>Or what is wrong with the query.</summary>
+    /// <summary>Creates the rules for a query, or returns an error if the query is invalid.</summary>
     public static (FindRules? Rules, Refusal? Refusal) Of(FindQuery query)
     {
         try
@@ -65,7 +65,7 @@ public sealed class FindRules
         }
     }
 
-    /// <summary>What the walk does with a directory at this depth.</summary>
+    /// <summary>Returns how the walk treats a directory at the given depth.</summary>
     public TreeStep Plan(string name, uint depth)
     {
         if (_query.SkipVersions && EntryRoles.OfName(name) == EntryRole.VersionDirectory)
@@ -130,7 +130,7 @@ public sealed class FindRules
         attributes.TryGetValue(key, out var rules) && AclText.Parse(rules, key == EntryAcl.UserKey).Bad is not null;
 
     /// <summary>
-    /// Up to 0777 the bits for sets, groups and stickiness are not looked at: every directory has one of them.
+    /// Compares modes. A wanted mode up to 0777 ignores setuid, setgid and sticky bits, as every directory has one.
     /// </summary>
     private static bool IsMode(uint mode, uint wanted) => (wanted <= Permissions ? mode & Permissions : mode) == wanted;
 }

@@ -6,13 +6,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>What the rename of a directory means for all that lies in it. The walks run as root.</summary>
+/// <summary>Checks and updates the contents of a directory tree that is renamed. The walks run as root.</summary>
 internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
-    /// <summary>
-    /// A locked version keeps its key, so no directory above it moves. Null: it may move.
-    /// </summary>
+    /// <summary>Returns an error if the tree contains a locked S3 version, whose key must not change.</summary>
     public async Task<Refusal?> CheckObjectLockAsync(EosPath path)
     {
         var (top, end) = await KnowAsync(path);
@@ -38,7 +36,7 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
             await MakePosixAsync(path, top);
     }
 
-    /// <summary>A tree that has left the reach of an LRU rule loses the copies of it that it has inherited.</summary>
+    /// <summary>Removes inherited LRU rules from a tree that has moved out of their scope.</summary>
     private async Task DropLruRulesAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
     {
         var left = from
@@ -62,8 +60,8 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
         );
     }
 
-    /// <summary>Gives POSIX permissions to all directories of a tree, also to those that are made meanwhile.</summary>
-    /// <returns>Why a directory has none. Null: all have.</returns>
+    /// <summary>Enables POSIX permissions on all directories of a tree, including those created concurrently.</summary>
+    /// <returns>An error, or null if all directories were updated.</returns>
     public async Task<Refusal?> MakePosixAsync(EosPath path, DirectoryId top)
     {
         while (true)

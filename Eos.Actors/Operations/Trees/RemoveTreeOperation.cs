@@ -9,10 +9,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// `rm -r`: files and directories go side by side, a directory after what is in it. What can't be removed is told, and
-/// stays with all above it; the rest goes on. Only the topmost removal carries the request's operation id, the others
-/// are safe to repeat. Where the recycle bin takes what is removed, the whole tree goes there as one. S3
-/// versions go only with their whole bucket: inside one, files are removed as by `rm`, and their history stays.
+/// Implements <c>rm -r</c>. Entries are removed concurrently, each directory after its contents. An entry that cannot
+/// be removed is reported and kept with its ancestors. Only the top removal uses the request's operation id; the others
+/// are idempotent. If the recycle bin applies, the tree moves there as a whole. S3 versions are removed only with their
+/// whole bucket; within one, files are removed as by <c>rm</c> and keep their history.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who, OperationFacts facts)
@@ -22,10 +22,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private readonly BackgroundTasks _removals = new();
     private readonly Queue<TreeNode> _toRecycle = new();
 
-    /// <summary>Files that may have an action for their removal. Actions run one after the other.</summary>
+    /// <summary>Files whose removal may trigger a workflow action. Actions run sequentially.</summary>
     private readonly Queue<(TreeNode Directory, FileEntry File)> _toAnnounce = new();
 
-    /// <summary>Files that need all the steps of `rm`, which run one after the other too.</summary>
+    /// <summary>Files that need the full <c>rm</c> operation, which also runs sequentially.</summary>
     private readonly Queue<(TreeNode Directory, FileEntry File)> _toRemoveAlone = new();
     private bool _keepsHistory;
     private WorkflowEvents? _events;
@@ -33,7 +33,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private DirectoryRecord _above = null!;
     private ChildEntry _top = null!;
 
-    /// <summary>The top as it was asked for, and without symbolic links.</summary>
+    /// <summary>The top directory's path as requested, and with symbolic links resolved.</summary>
     private (string Shown, EosPath Real) _names = ("", EosPath.Root);
 
     protected override async Task<IFinal> RunAsync()
@@ -60,7 +60,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (await CheckRightsAsync(path, real, found.Self, child) is { } denied)
             return denied;
         if (real.Role == EntryRole.VersionDirectory)
-            await ResolveAsync(real); // learns what the caller may do with these versions
+            await ResolveAsync(real); // Loads the caller's rights on these versions.
 
         var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
@@ -113,8 +113,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     }
 
     /// <summary>
-    /// Whoever may not remove the directory itself removes nothing that is in it. Told is what can't be removed there,
-    /// if there is something.
+    /// Checks that the caller may remove the top directory; otherwise nothing in it is removed. The error names an
+    /// entry inside that cannot be removed, if there is one.
     /// </summary>
     private async Task<Refused?> CheckRightsAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry child)
     {
@@ -130,11 +130,11 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             : Refuse(denied, path);
     }
 
-    /// <summary>A tree goes to the bin as one thing, if all that is in it might be removed. Null: it might.</summary>
+    /// <summary>Checks that all of a tree's contents may be removed, so that it can move to the bin.</summary>
     private async Task<Refusal?> CheckTreeAsync(string path, EosPath real, DirectoryId directory) =>
         Limits.TakeTree(real) ?? await CheckContentsAsync(path, real, directory);
 
-    /// <returns>Null: the bin does not take it, neither the directory nor the one above it says so.</returns>
+    /// <returns>The response, or null if the bin applies to neither the directory nor its parent.</returns>
     private async Task<IFinal?> RecycleAsync(EosPath path, DirectoryProtocol.Found parent, ChildEntry child)
     {
         if (request.IsForced)
@@ -167,18 +167,18 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         return _keepsHistory;
     }
 
-    /// <summary>`rm` of a file takes care of its versions.</summary>
+    /// <summary>Skips version directories where history is kept, as <c>rm</c> handles a file's versions.</summary>
     TreeStep ITreeVisitor.Plan(TreeNode directory) =>
         EntryRoles.OfName(directory.Entry?.Name ?? "") == EntryRole.VersionDirectory && KeepsHistory(directory.Parent)
             ? TreeStep.Skip
             : TreeStep.Descend;
 
     /// <summary>
-    /// A directory below the top that has its own word about the bin goes there as a tree of its own.
+    /// Queues a subdirectory that has its own recycle setting, to move it to the bin as a separate tree.
     /// </summary>
     void ITreeVisitor.Enter(TreeNode directory)
     {
-        directory.Pending = 1; // the walk itself
+        directory.Pending = 1; // Counts the walk itself.
         if (directory.Parent is not { } parent)
             return;
         parent.Pending++;
@@ -201,7 +201,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             return;
         directory.Pending++;
         if (role == EntryRole.HardLinkTarget)
-            _removals.Start(RemoveFileAsync(directory, file.Name)); // it goes with its last name, which has the event
+            _removals.Start(RemoveFileAsync(directory, file.Name)); // The last link removes it and fires the event.
         else if (KeepsHistory(directory) || (_events is not null && file.File.IsHardLink))
             _toRemoveAlone.Enqueue((directory, file));
         else if (_events is null || file.File.IsLink)
@@ -271,7 +271,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         }
     }
 
-    /// <summary>Trees below the top go to the bin one after the other, when nothing else is under way.</summary>
+    /// <summary>Moves the queued subtrees to the bin one at a time, after all pending queries have completed.</summary>
     private async Task RecycleBelowAsync()
     {
         while (Context.OpenQuestions > 0)
@@ -287,7 +287,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         }
     }
 
-    /// <returns>Null: it is in the bin.</returns>
+    /// <returns>An error, or null if the tree was moved to the bin.</returns>
     private async Task<Refusal?> RecycleBelowAsync(TreeNode directory, TreeNode above, ChildEntry entry)
     {
         var real = RealPathOf(directory);
@@ -349,8 +349,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     }
 
     /// <summary>
-    /// Something in a directory has ended: an entry, or the walk. After the last the directory itself goes, if nothing
-    /// is left in it.
+    /// Records that an entry of a directory, or its walk, has finished. After the last one, removes the directory
+    /// unless something failed.
     /// </summary>
     private void FinishIn(TreeNode directory, bool hasFailed)
     {

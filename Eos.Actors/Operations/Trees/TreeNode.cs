@@ -17,18 +17,18 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
 
     public string Path => path;
 
-    /// <summary>0 for the top.</summary>
+    /// <summary>The depth below the top directory, which has depth 0.</summary>
     public uint Depth => depth;
 
     public DirectoryId Id => id;
 
-    /// <summary>Null for the top.</summary>
+    /// <summary>The parent node, or null for the top directory.</summary>
     public TreeNode? Parent => parent;
 
-    /// <summary>What the parent says of it; null for the top.</summary>
+    /// <summary>The directory's entry in its parent, or null for the top directory.</summary>
     public ChildEntry? Entry => entry;
 
-    /// <summary>What it says of itself; null until it has answered.</summary>
+    /// <summary>The directory's own record, or null until it has replied.</summary>
     public DirectoryRecord? Self { get; set; }
 
     public DirectoryCounts Counts { get; set; }
@@ -37,31 +37,31 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     /// <summary>The last name that the walk has reached.</summary>
     public string Cursor { get; set; } = "";
 
-    /// <summary>An earlier run of the walk has told of it; what is in it is still to come.</summary>
+    /// <summary>Whether an earlier run of the walk reported the directory, but not all of its contents.</summary>
     public bool WasReported { get; init; }
 
-    /// <summary>How much goes on in it and has to end before it is done itself.</summary>
+    /// <summary>The number of pending tasks that must finish before the directory is done.</summary>
     public int Pending { get; set; }
 
-    /// <summary>Said when the walk enters it: what is in it is passed over.</summary>
+    /// <summary>Whether to skip the directory's contents. The visitor sets this on entering it.</summary>
     public bool IsClosed { get; set; }
 
-    /// <summary>Something in it failed.</summary>
+    /// <summary>Whether an operation within the directory failed.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>Children in the current page whose own pages were not asked for yet.</summary>
+    /// <summary>The children on the current page whose own pages have not been requested yet.</summary>
     internal List<ChildEntry> Ahead { get; } = [];
 
-    /// <summary>Children whose pages were asked for, and that the walk has not reached.</summary>
+    /// <summary>The children whose pages were requested, but that the walk has not reached yet.</summary>
     internal List<ChildEntry> Begun { get; } = [];
 
-    /// <summary>It is a version directory, for which the permissions of its parent count.</summary>
+    /// <summary>Whether this is a version directory, to which its parent's permissions apply.</summary>
     internal bool IsOfVersions =>
         parent?.Self is not null && EntryRoles.OfName(entry?.Name ?? "") == EntryRole.VersionDirectory;
 
     public bool HasPage => _page is not null;
 
-    /// <summary>More names follow the current page.</summary>
+    /// <summary>Whether more entries follow the current page.</summary>
     public bool HasMore { get; private set; }
 
     public string PathOf(string name) => path.Length == 1 ? "/" + name : path + "/" + name;
@@ -74,7 +74,7 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
         Ahead.AddRange(page.Entries.OfType<ChildEntry>());
     }
 
-    /// <summary>The walk has come to this child.</summary>
+    /// <summary>Removes a child from the read-ahead lists when the walk reaches it.</summary>
     internal void Reach(DirectoryId child)
     {
         if (Ahead.FindIndex(c => c.Id == child) is var ahead and >= 0)
@@ -83,7 +83,7 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
             Begun.RemoveAt(begun);
     }
 
-    /// <summary>There is nothing in it to visit, or nothing more.</summary>
+    /// <summary>Marks the directory as having no more entries to visit.</summary>
     internal void SetEmptyPage()
     {
         _page = new DirectoryProtocol.Page(id, default, Self!, [], More: false);
@@ -91,7 +91,7 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
         HasMore = false;
     }
 
-    /// <summary>The next name of the current page; null at its end.</summary>
+    /// <summary>Returns the next entry of the current page, or null at its end.</summary>
     internal DirectoryEntry? Next()
     {
         if (_page is null || _next == _page.Entries.Length)
@@ -101,7 +101,7 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
         return next;
     }
 
-    /// <summary>Forgets the current page; the next one begins after the last name.</summary>
+    /// <summary>Discards the current page. The next page starts after the cursor.</summary>
     internal void Release()
     {
         _page = null;

@@ -6,13 +6,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>
-/// What a walk has to tell its client: collected, and sent part by part when there is enough or it is time.
-/// </summary>
+/// <summary>Buffers the results of a tree walk and sends them to the client in parts, by size or time.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TreeReport(OpId op, IOperationContext context, OperationFacts facts)
 {
-    /// <summary>About how many bytes a row takes beside its texts, and a record.</summary>
+    /// <summary>
+    /// The estimated size of a row without its strings, in bytes. The next constant estimates a record.
+    /// </summary>
     private const int RowBytes = 40;
     private const int RecordBytes = 160;
 
@@ -23,13 +23,13 @@ public sealed class TreeReport(OpId op, IOperationContext context, OperationFact
     private Errno _first;
     private int _bytes;
 
-    /// <summary>What was found or done.</summary>
+    /// <summary>The number of entries found or processed.</summary>
     public ulong Files { get; set; }
 
     /// <inheritdoc cref="Files"/>
     public ulong Directories { get; set; }
 
-    /// <summary>What the walk has reached.</summary>
+    /// <summary>The path that the walk has reached.</summary>
     public string At { get; set; } = "";
 
     public TreeDone Done => new(op, Files, Directories, _failed, _first);
@@ -57,10 +57,10 @@ public sealed class TreeReport(OpId op, IOperationContext context, OperationFact
         _bytes += RowBytes + path.Length + error.Text.Length;
     }
 
-    /// <summary>Sends a part if there is enough for one, or the last was long ago.</summary>
+    /// <summary>Sends a part if enough is buffered or the send interval has elapsed.</summary>
     public Task SendIfDueAsync() => IsDue ? SendAsync() : Task.CompletedTask;
 
-    /// <summary>Sends what was not sent yet.</summary>
+    /// <summary>Sends all buffered results.</summary>
     public Task SendAsync()
     {
         _sent = facts.Now;

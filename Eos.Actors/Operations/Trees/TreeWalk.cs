@@ -8,83 +8,83 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>What is done with the entries of a tree. The walk goes on when a method returns.</summary>
+/// <summary>Processes the entries of a tree. The walk continues when a method returns.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITreeVisitor
 {
-    /// <summary>The walk need not go on.</summary>
+    /// <summary>Whether the walk should stop.</summary>
     bool HasEnough => false;
 
-    /// <summary>How a directory at this place is treated; asked before it is read.</summary>
+    /// <summary>Decides how to treat a directory. Called before the directory is read.</summary>
     TreeStep Plan(TreeNode directory);
 
-    /// <summary>A directory has said what it is; what is in it comes next.</summary>
+    /// <summary>Called when a directory's record is available, before its contents are visited.</summary>
     void Enter(TreeNode directory);
 
     void File(TreeNode directory, FileEntry file);
 
-    /// <summary>A name of a sub-directory; what becomes of that is <see cref="Plan"/>'s to say.</summary>
+    /// <summary>Called for each subdirectory entry. <see cref="Plan"/> decides whether it is read.</summary>
     void Child(TreeNode directory, ChildEntry child) { }
 
-    /// <summary>All that is in it was seen.</summary>
+    /// <summary>Called after all of a directory's contents were visited.</summary>
     void Leave(TreeNode directory);
 
-    /// <summary>It has vanished before all that is in it was seen. <see cref="Leave"/> does not follow.</summary>
+    /// <summary>Called instead of <see cref="Leave"/> if a directory is removed while it is being visited.</summary>
     void Lose(TreeNode directory) { }
 
-    /// <summary>It can't be read. <see cref="Leave"/> follows.</summary>
+    /// <summary>Called if a directory cannot be read. <see cref="Leave"/> follows.</summary>
     void Fail(TreeNode directory, Refusal why);
 
-    /// <summary>What has to happen before the walk goes on.</summary>
+    /// <summary>Called after each step. The walk continues when the task completes.</summary>
     Task PauseAsync();
 }
 
-/// <summary>What a walk does with a directory. Append only.</summary>
+/// <summary>Specifies how a walk treats a directory. New values must be appended.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum TreeStep
 {
-    /// <summary>Reads it and what is in it.</summary>
+    /// <summary>Reads the directory and its contents.</summary>
     Descend = 0,
 
-    /// <summary>Asks it what it is, no more.</summary>
+    /// <summary>Reads only the directory's own record.</summary>
     Look = 1,
 
-    /// <summary>Does not ask it: what its parent says is enough.</summary>
+    /// <summary>Uses the parent's entry without querying the directory.</summary>
     Name = 2,
 
-    /// <summary>Passes it over.</summary>
+    /// <summary>Skips the directory.</summary>
     Skip = 3,
 }
 
 /// <summary>
-/// A walk over a tree: in the order of names, a directory before what is in it. Pages of directories that come next are
-/// asked for ahead, several at once and few of each node, so that the order costs no time; of all others only a name is
-/// remembered. So it needs the memory of some pages, however large the tree is.
+/// Walks a tree in name order, each directory before its contents. To hide latency, it prefetches the pages of upcoming
+/// directories concurrently, a few per node. For other directories it keeps only a name, so memory use is a few pages
+/// regardless of the tree's size.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Func<Caller> caller, OperationFacts facts)
 {
-    /// <summary>Pages in memory or asked for are at most so many times the width.</summary>
+    /// <summary>The max number of buffered or requested pages, as a multiple of the walk width.</summary>
     private const int PagesPerWidth = 4;
 
     private readonly List<TreeNode> _nodes = [];
     private readonly Dictionary<DirectoryId, Task<DirectoryProtocol.IReply?>> _reads = [];
     private readonly Dictionary<Address, int> _asked = [];
 
-    /// <summary>Learns what has to be known before it can be said who may read a directory.</summary>
+    /// <summary>A callback that loads the data needed to check who may read a directory.</summary>
     public Func<DirectoryRecord, Task> LearnAsync { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>Why the caller may not look into a directory, whatever that says itself; null: it may.</summary>
+    /// <summary>Returns an error if the caller may not list a directory, whatever its permissions.</summary>
     public Func<TreeNode, Refusal?> Limit { get; init; } = _ => null;
 
-    /// <summary>Pages that are in memory, or will be.</summary>
+    /// <summary>The number of pages that are buffered or requested.</summary>
     public int Held => _reads.Count + _nodes.Count(n => n.HasPage);
 
     private TreeNode Top => _nodes[^1];
 
     private bool MayAskMore => context.OpenQuestions < facts.Settings.WalkWidth;
 
-    /// <summary>Walks what is below the last of these directories, then what is left of those above it.</summary>
+    /// <summary>Walks the contents of the last given directory, then the remaining contents of its ancestors.</summary>
     public async Task RunAsync(IEnumerable<TreeNode> way)
     {
         _nodes.AddRange(way);
@@ -132,7 +132,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         }
     }
 
-    /// <summary>Far above nothing is kept but the last name.</summary>
+    /// <summary>Releases the pages of a distant ancestor, keeping only its cursor.</summary>
     private void Forget(TreeNode node)
     {
         foreach (var child in node.Begun)
@@ -140,7 +140,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         node.Release();
     }
 
-    /// <summary>The next page of a directory, and ahead those of the directories that come after it.</summary>
+    /// <summary>Reads a directory's next page, and prefetches the pages of the directories that follow.</summary>
     private async Task ReadAsync(TreeNode node)
     {
         var plan = visitor.Plan(node);
@@ -197,7 +197,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
             node.SetPage(page);
     }
 
-    /// <summary>Asks for first pages in the order in which they will be needed.</summary>
+    /// <summary>Requests the first pages of upcoming directories, in the order in which they will be needed.</summary>
     private void ReadAhead()
     {
         _asked.Clear();
@@ -234,12 +234,12 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
 
     private Address NodeOf(DirectoryId directory) => facts.Locations.NodeOf(directory) ?? Address.AllSystems;
 
-    /// <summary>Pages that are asked for of the node of this directory.</summary>
+    /// <summary>Returns the number of pending page reads on the node that hosts a directory.</summary>
     private int Asked(DirectoryId directory) =>
         _reads.Count(r => !r.Value.IsCompleted && NodeOf(r.Key) == NodeOf(directory));
 
     /// <summary>
-    /// Forgets a page that is needed later than those of this directory's children: it will be asked for again.
+    /// Evicts a page that is needed later than those of the given directory's children. It is read again later.
     /// </summary>
     private bool MakeRoom(TreeNode forNode)
     {

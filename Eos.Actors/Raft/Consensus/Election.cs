@@ -4,21 +4,22 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>Who leads (paper §5.2, §5.4.1; pre-vote: thesis §9.6; stickiness: thesis §4.2.3).</summary>
+/// <summary>Leader election (Raft paper §5.2, §5.4.1; pre-vote: thesis §9.6; stickiness: thesis §4.2.3).</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Election
 {
-    /// <summary>Draws the next election wait.</summary>
+    /// <summary>Resets the election timer to a new random timeout.</summary>
     public static RaftState Rearm(RaftState s, Instant now) =>
         Wait(s, now, s.Settings.ElectionMin, s.Settings.ElectionMax);
 
-    /// <summary>The first wait of a member that owes nobody a lease.</summary>
+    /// <summary>Sets a short first election timeout for a member that has no leader lease to honor.</summary>
     public static RaftState AwaitFirst(RaftState s, Instant now) =>
         Soon(s with { HeardLeader = now - s.Settings.ElectionMin }, now);
 
-    /// <summary>A short wait where nobody leads: a question that changes nothing may be asked again soon, and who lets
-    /// another go first need not wait for long. About a heartbeat: longer than an answer takes, and drawn so that two
-    /// don't meet again.</summary>
+    /// <summary>
+    /// Sets a short timeout to retry a pre-vote or yield to another candidate while there is no leader. It lasts about
+    /// one heartbeat, longer than a round trip, and is randomized to avoid another collision.
+    /// </summary>
     private static RaftState Soon(RaftState s, Instant now) =>
         Wait(s, now, s.Settings.Heartbeat / 2, s.Settings.Heartbeat * 1.5);
 
@@ -53,7 +54,7 @@ public static class Election
         );
     }
 
-    /// <summary>A real election: the new term and the own vote are on disk before anybody is asked.</summary>
+    /// <summary>Starts a real election. The new term and own vote are persisted before requesting votes.</summary>
     public static Step Stand(RaftState s, Instant now, bool byTransfer)
     {
         var standing = Rearm(
@@ -86,13 +87,15 @@ public static class Election
             return Step.Create(s, refusal);
         if (m.Last.CompareTo(s.Log.Last) >= 0)
             return Step.Create(LetGoFirst(s, from, m, now), new Send(from, new PreVote(m.Term, Granted: true)));
-        // Both miss the leader, and this one has more of its log: the rest of its wait would be lost time.
+        // Both have lost the leader and this member's log is newer, so skip the rest of its election timeout.
         var missesLeader = s is { Role: RoleKind.Follower, Leader: not null };
         return Step.Create(missesLeader ? s with { Deadline = Min(s.Deadline, now) } : s, refusal);
     }
 
-    /// <summary>Two that stand at the same time split the votes: whoever would elect another waits a little before it
-    /// stands itself. Of two that ask each other with equal logs only one does, or both would begin again.</summary>
+    /// <summary>
+    /// Yields after granting a pre-vote, to avoid a split vote. Of two pre-candidates with equal logs only one yields,
+    /// or both would start over.
+    /// </summary>
     private static RaftState LetGoFirst(RaftState s, MemberId other, AskPreVote m, Instant now)
     {
         if (s.Role is RoleKind.Candidate or RoleKind.Leader)
@@ -114,8 +117,8 @@ public static class Election
     }
 
     /// <summary>
-    /// One vote a term, for a log at least as new, and for nobody while a leader may hold a lease — unless that leader
-    /// itself asked for the election.
+    /// Grants one vote per term, to a candidate whose log is at least as new. No vote is granted while a leader may
+    /// hold a lease, unless that leader requested the election.
     /// </summary>
     public static Step OnAskVote(RaftState s, MemberId from, AskVote m, Instant now)
     {
@@ -159,13 +162,13 @@ public static class Election
         return more.Votes.Count >= more.Membership.Quorum ? Replication.Ascend(more, now) : Step.Create(more);
     }
 
-    /// <summary>The leader asks this member to stand: at once, without a pre-vote.</summary>
+    /// <summary>Starts an election at the leader's request, immediately and without a pre-vote.</summary>
     public static Step OnStandNow(RaftState s, MemberId from, StandNow m, Instant now) =>
         m.Term == s.Term && s.Leader == from && s.IsVoter && !s.DiskBroken && !s.NeedsSnapshot
             ? Stand(s, now, byTransfer: true)
             : Step.Create(s);
 
-    /// <summary>A term that others have reached already; a leader or candidate steps down.</summary>
+    /// <summary>Adopts a newer term seen from another member. A leader or candidate steps down.</summary>
     public static Step Adopt(RaftState s, Term term, Instant now)
     {
         if (term <= s.Term)
@@ -192,8 +195,7 @@ public static class Election
         );
         if (s.Lead is not { } lead)
             return Step.Create(follower);
-        // What a leader has promised by contact it owes to itself too: it refuses challengers as long as its followers
-        // do.
+        // A former leader honors its own lease: it rejects candidates for as long as its followers do.
         var owed = follower with { HeardLeader = Max(follower.HeardLeader, Lease.QuorumContact(s, now)) };
         return new Step(
             owed,
@@ -201,14 +203,14 @@ public static class Election
         );
     }
 
-    /// <summary>A leader's message of this term or a later one: follow it.</summary>
+    /// <summary>Becomes the follower of a leader whose message has the current term or a later one.</summary>
     public static Step Follow(RaftState s, MemberId leader, Term term, Instant now)
     {
         var step = term > s.Term ? Adopt(s, term, now) : StepDown(s, now);
         return step with { State = Rearm(step.State with { Leader = leader, HeardLeader = now }, now) };
     }
 
-    /// <summary>Whether a leader may be reading alone on the strength of this member's silence.</summary>
+    /// <summary>Checks whether a leader may hold a read lease that depends on this member not voting.</summary>
     public static bool OwesLease(RaftState s, Instant now)
     {
         var heard = s.Role == RoleKind.Leader ? Lease.QuorumContact(s, now) : s.HeardLeader;

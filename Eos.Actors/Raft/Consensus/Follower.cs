@@ -5,7 +5,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>The follower's side of log replication (paper §5.3).</summary>
+/// <summary>The follower's side of log replication (Raft paper §5.3).</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Follower
 {
@@ -20,7 +20,7 @@ public static class Follower
     {
         if (s.DiskBroken)
             return Step.Create(s);
-        // What lies below the own base is committed and so agrees.
+        // Entries before this log's base are committed, so they match the leader's.
         if (m.Previous.Index >= s.Log.Base.Index && !s.Log.Has(m.Previous))
         {
             var hint =
@@ -99,7 +99,7 @@ public static class Follower
             .Then(Succession.Proceed);
     }
 
-    /// <summary>Lets the shell apply what is committed and on this member's own disk.</summary>
+    /// <summary>Emits a commit effect for the entries that are both committed and on this member's disk.</summary>
     public static Step TellCommit(RaftState s)
     {
         var upTo = LogIndex.Min(s.Committed, s.StoredUpTo);

@@ -5,14 +5,17 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>Reads without a log entry: by lease, else after a round of heartbeats (thesis §6.4).</summary>
+/// <summary>
+/// Serves reads without a log entry, under the leader lease or after a heartbeat round (Raft thesis §6.4).
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Lease
 {
     private static readonly Instant Never = new(long.MinValue / 4);
 
     /// <summary>
-    /// The latest moment for which a quorum, this leader included, has answered something sent then or later.
+    /// Returns the latest time at or after which messages were sent that a quorum, including this leader, has
+    /// acknowledged.
     /// </summary>
     public static Instant QuorumContact(RaftState s, Instant now)
     {
@@ -28,14 +31,11 @@ public static class Lease
     }
 
     /// <summary>
-    /// Whether this leader may answer reads alone at that moment. Ask it with the moment taken <i>after</i> the value
-    /// was read.
+    /// Checks whether the leader lease is valid at a given time, which must be taken <i>after</i> the value was read.
     /// </summary>
     public static bool Holds(RaftState s, Instant now) => now < Until(s);
 
-    /// <summary>
-    /// The moment from which on this leader may not answer reads alone any more, by what it knows now.
-    /// </summary>
+    /// <summary>Returns the time at which the leader lease expires, based on the acknowledgments so far.</summary>
     public static Instant Until(RaftState s)
     {
         if (s.Lead is not { LeaseForfeited: false } lead || s.Committed < lead.ServesFrom)
@@ -58,7 +58,7 @@ public static class Lease
         return lead.LastHeartbeat == ask.Now ? Step.Create(waiting) : Replication.Beat(waiting, ask.Now);
     }
 
-    /// <summary>Answers the reads that a quorum has meanwhile confirmed.</summary>
+    /// <summary>Releases the pending reads that a quorum has confirmed.</summary>
     public static Step Confirm(RaftState s, Instant now)
     {
         if (s.Lead is not { Reads.IsEmpty: false } lead)

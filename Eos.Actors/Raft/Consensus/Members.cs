@@ -5,8 +5,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Changes of membership, one member at a time (thesis §4.1–4.2). The newest membership in the log counts from the
-/// moment it is there.
+/// Membership changes, one member at a time (Raft thesis §4.1–4.2). A membership takes effect as soon as it is in the
+/// log.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Members
@@ -18,8 +18,7 @@ public static class Members
     {
         if (s.Lead is not { } lead)
             return Step.Create(s, new NotTaken(ask.Tag, s.Leader, "not leading"));
-        // Without an entry of this term committed, two changes of different terms could overlap (thesis §4.1, the
-        // erratum).
+        // Until an entry of this term is committed, changes from two terms could overlap (thesis §4.1, erratum).
         if (s.Committed < lead.ServesFrom)
             return No("leader has not committed an entry of its term yet");
         if (s.Memberships[^1].At > s.Committed)
@@ -88,7 +87,7 @@ public static class Members
     }
 
     /// <summary>
-    /// Whether enough of the other voters have what is in the log: without them the change might never be committed.
+    /// Checks that a majority of the remaining voters is up to date; otherwise the change might never commit.
     /// </summary>
     private static bool LeavesQuorum(RaftState s, MemberId without, Instant now)
     {
@@ -126,14 +125,14 @@ public static class Members
         return s with { Lead = lead with { Peers = peers } };
     }
 
-    /// <summary>Forgets memberships that a committed one has replaced.</summary>
+    /// <summary>Discards the memberships that a committed membership has superseded.</summary>
     public static RaftState Settle(RaftState s)
     {
         var settled = s.Memberships.Count(x => x.At <= s.Committed);
         return settled <= 1 ? s : s with { Memberships = s.Memberships.RemoveRange(0, settled - 1) };
     }
 
-    /// <summary>A leader that is no voter any more, by a committed change, steps down (thesis §4.2.2).</summary>
+    /// <summary>Steps down if a committed change has removed this leader from the voters (thesis §4.2.2).</summary>
     public static Step LeaveIfRemoved(RaftState s, Instant now) =>
         s.Lead is not null && !s.IsVoter && s.Memberships[^1].At <= s.Committed
             ? Election.StepDown(s, now)

@@ -5,20 +5,19 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>What a member starts from: its log and its state, which must fit together.</summary>
+/// <summary>Builds a member's initial Raft state from its log and state machine, which must be consistent.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftStart
 {
-    /// <summary>Who founds the group, by a member's own settings; nobody where it waits to be added.</summary>
+    /// <summary>Returns the initial membership from the settings; empty if this member waits to be added.</summary>
     public static Membership Founders(MemberId self, ImmutableArray<MemberId> members) =>
         members.IsEmpty ? Membership.FromVoters([self])
         : members.Contains(self) ? Membership.FromVoters(members)
         : Membership.FromVoters([]);
 
-    /// <summary>The state of a member that starts.</summary>
-    /// <param name="folder">Where the two files are, for messages.</param>
-    /// <exception cref="RaftLogRefused">One of the files is older than it was, or they are of different
-    ///     members.</exception>
+    /// <summary>Creates the Raft state of a starting member.</summary>
+    /// <param name="folder">The directory of the log and state files, for error messages.</param>
+    /// <exception cref="RaftLogRefused">One of the files is outdated, or they belong to different members.</exception>
     public static RaftState CreateState(
         MemberId self,
         RaftSettings settings,
@@ -58,17 +57,17 @@ public static class RaftStart
         return state with { NeedsSnapshot = needsSnapshot };
     }
 
-    /// <summary>Whether an empty state can be filled again, from the own log or from another member.</summary>
+    /// <summary>Checks whether an empty state can be rebuilt from the local log or from another member.</summary>
     internal static bool CanRebuildState(RaftLogContents log) =>
         HasPeers(log) || (log.View.Base.Index == LogIndex.None && log.View.Last.Index > LogIndex.None);
 
     private static bool HasPeers(RaftLogContents log) => !log.Traces.IsEmpty;
 
     /// <summary>
-    /// The state goes no further than the log, unless it was replaced by a snapshot just before a crash; the log begins
-    /// no later than the state ends.
+    /// Checks that the state is not ahead of the log, unless a snapshot replaced it just before a crash, and that the
+    /// log starts no later than the state ends.
     /// </summary>
-    /// <exception cref="RaftLogRefused"/>
+    /// <exception cref="RaftLogRefused">The files do not match.</exception>
     internal static void Compare(RaftLogContents log, LogPosition state, string folder)
     {
         var view = log.View;

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Raft;
 
-/// <summary>What a member is.</summary>
+/// <summary>The Raft role of a member.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RoleKind
 {
@@ -14,7 +14,7 @@ public enum RoleKind
     Leader = 3,
 }
 
-/// <summary>How far a leader is with one follower (style: probe, then stream, else snapshot).</summary>
+/// <summary>How a leader replicates to a follower: it probes, then streams, or falls back to a snapshot.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProgressMode
 {
@@ -23,14 +23,14 @@ public enum ProgressMode
     Snapshot = 2,
 }
 
-/// <summary>A leader's knowledge of one follower.</summary>
-/// <param name="Match">On the follower's disk, known by its own word.</param>
-/// <param name="Next">Next index to send.</param>
-/// <param name="InFlight">Last index of each unanswered append, oldest first.</param>
-/// <param name="Contact">When the newest message was sent that the follower has answered.</param>
-/// <param name="Waiting">A probe, a snapshot chunk or a read of the log is under way since then.</param>
-/// <param name="Offset">With <see cref="ProgressMode.Snapshot"/>: bytes that the follower has.</param>
-/// <param name="Moved">When it was last known to have come further, or to have everything.</param>
+/// <summary>A leader's replication state for one follower.</summary>
+/// <param name="Match">The last index that the follower has acknowledged as stored.</param>
+/// <param name="Next">The next index to send.</param>
+/// <param name="InFlight">The last index of each unacknowledged append, oldest first.</param>
+/// <param name="Contact">The send time of the newest message that the follower has answered.</param>
+/// <param name="Waiting">The start time of the pending probe, snapshot chunk or log read.</param>
+/// <param name="Offset">The number of snapshot bytes that the follower has received.</param>
+/// <param name="Moved">The last time that the follower made progress or was up to date.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Progress(
     ProgressMode Mode,
@@ -45,18 +45,18 @@ public sealed record Progress(
     Instant Moved
 )
 {
-    /// <summary>Nothing has been heard of it; it has some time to say how far it is.</summary>
+    /// <summary>Creates the state for a follower that has not replied yet, allowing it time to do so.</summary>
     public static Progress Unknown(LogIndex next, Instant now) =>
         new(ProgressMode.Probe, LogIndex.None, next, [], 0, new Instant(long.MinValue / 4), null, null, 0, now);
 
-    /// <summary>Up to there it needs no entries: it has them, or is being sent a snapshot that has them.</summary>
+    /// <summary>The last index that the follower has, or will get from the snapshot that is being sent.</summary>
     public LogIndex Covered => Snapshot is { } snapshot ? LogIndex.Max(Match, snapshot.Position.Index) : Match;
 
-    /// <summary>Whether it has come further than before, or lacks nothing.</summary>
+    /// <summary>Checks whether the follower has made progress or is up to date.</summary>
     public bool Moves(Progress before, LogIndex last) =>
         Match > before.Match || Offset > before.Offset || Match >= last;
 
-    /// <summary>Back to one question at a time.</summary>
+    /// <summary>Switches back to probing, with one request at a time.</summary>
     public Progress ToProbe(LogIndex next) =>
         this with
         {
@@ -70,15 +70,14 @@ public sealed record Progress(
         };
 }
 
-/// <summary>A read that waits for a quorum's answer to something sent after it came.</summary>
+/// <summary>A read that waits for a quorum to acknowledge a message sent after the read arrived.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PendingRead(ulong Tag, LogIndex At, Instant AskedAt);
 
-/// <summary>What only a leader has.</summary>
-/// <param name="ServesFrom">Its marker: it answers reads once this is applied (paper §8).</param>
-/// <param name="LeaseForfeited">It has asked another to stand in this term, so it never again reads by lease in
-///     it.</param>
-/// <param name="Successor">It is stepping aside for that member, until then.</param>
+/// <summary>The state that only a leader has.</summary>
+/// <param name="ServesFrom">The term's first entry. Reads are served once it is applied (paper §8).</param>
+/// <param name="LeaseForfeited">Whether a leadership transfer has disabled lease reads for this term.</param>
+/// <param name="Successor">The target and deadline of a leadership transfer in progress.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Leading(
     ImmutableSortedDictionary<MemberId, Progress> Peers,
@@ -127,12 +126,12 @@ public sealed record RaftState(
     bool ByTransfer
 )
 {
-    /// <summary>Up to where the log may be trimmed for its size, as of the last snapshot.</summary>
+    /// <summary>The index up to which the log may be trimmed to limit its size, as of the last snapshot.</summary>
     internal LogIndex Free { get; init; }
 
     /// <summary>
-    /// The state ends before the log begins. The member votes and stores entries as ever, but it applies nothing and
-    /// does not lead until it has installed a snapshot.
+    /// Whether the state ends before the log begins. The member still votes and stores entries, but it neither applies
+    /// them nor leads until it has installed a snapshot.
     /// </summary>
     internal bool NeedsSnapshot { get; init; }
 
@@ -140,12 +139,13 @@ public sealed record RaftState(
 
     public bool IsVoter => Membership.Voters.Contains(Self);
 
-    /// <summary>Who is to become no voter by a change that is not committed stands for election all the same, without a
-    /// vote of its own: it may be the only one whose log can lead until that change is committed (thesis
-    /// §4.2.2).</summary>
+    /// <summary>
+    /// Whether this member may be a candidate. A voter whose removal is uncommitted may, without its own vote, because
+    /// it may have the only log that can win until then (thesis §4.2.2).
+    /// </summary>
     public bool MayStand => Memberships.Any(m => m.Membership.Voters.Contains(Self));
 
-    /// <summary>The votes that a candidate begins with.</summary>
+    /// <summary>The votes that a candidate starts with: its own, if it is a voter.</summary>
     public ImmutableHashSet<MemberId> OwnVote => IsVoter ? [Self] : [];
 
     public IEnumerable<MemberId> Others => Membership.All.Where(m => m != Self);
@@ -153,11 +153,11 @@ public sealed record RaftState(
     public IEnumerable<MemberId> OtherVoters => Membership.Voters.Where(m => m != Self);
 
     /// <summary>
-    /// Replicated time now, if this member's is the log: grows with this member's clock from the last entry on.
+    /// Returns the current log time: that of the last entry, plus the time elapsed since on this member's clock.
     /// </summary>
     /// <remarks>
-    /// While the only voter stands still nobody can renew a lease, and no other leader goes on. So of the time between
-    /// two of its ticks, two heartbeats count at most.
+    /// While a sole voter is paused, no lease can be renewed and no other leader takes over. So at most two heartbeat
+    /// intervals count between two of its ticks.
     /// </remarks>
     public TimeSpan LogTime(Instant now)
     {
@@ -168,9 +168,11 @@ public sealed record RaftState(
 
     internal bool IsOnlyVoter => Membership.Voters.Count == 1 && IsVoter;
 
-    /// <summary>A member that starts with what its disk has. It votes for nobody until a minimal election wait has
-    /// passed. One that has always been alone stands at once: nobody else can hold a lease. One that knows of no term
-    /// has acknowledged no leader, so it elects one as soon as the others are there.</summary>
+    /// <summary>
+    /// Creates a member's state from its stored data. The member grants no votes for the min election timeout. One that
+    /// has always been alone starts an election at once, as no other can hold a lease. One that has seen no term has
+    /// acknowledged no leader, so it votes as soon as its peers are up.
+    /// </summary>
     public static RaftState Start(
         MemberId self,
         RaftSettings settings,

@@ -3,13 +3,13 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>One member of a Raft group, as a function: everything that it decides, and nothing that it does.</summary>
+/// <summary>The pure transition function of a Raft member. It makes all decisions and performs no I/O.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RaftStep
 {
     /// <summary>
-    /// The state after an input, and what to do about it, in order of durability. Throws where an invariant is broken:
-    /// the member must die rather than diverge.
+    /// Returns the state after an input and the effects to run, in durability order. Throws if an invariant is
+    /// violated, because a member must stop rather than diverge.
     /// </summary>
     public static Step Next(RaftState s, IInput input) =>
         input switch

@@ -5,15 +5,17 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>The leader's side of log replication (paper §5.3, §5.4.2).</summary>
+/// <summary>The leader's side of log replication (Raft paper §5.3, §5.4.2).</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Replication
 {
-    /// <summary>Messages whose entries are read from the disk at once, so that a far follower is sent many.</summary>
+    /// <summary>The number of messages filled from one disk read, to speed up a lagging follower.</summary>
     private const int MessagesOfRead = 16;
 
-    /// <summary>A candidate has its quorum: it leads, and puts its marker into the log. The first leader of all puts
-    /// the founders there, so that from then on only the log says who belongs to the group.</summary>
+    /// <summary>
+    /// Makes an elected candidate the leader and appends its no-op marker. The group's first leader appends the initial
+    /// membership instead, so that from then on only the log defines the members.
+    /// </summary>
     public static Step Ascend(RaftState s, Instant now)
     {
         var marker = s.Log.Last.Index.Next;
@@ -43,8 +45,7 @@ public static class Replication
     }
 
     /// <summary>
-    /// Puts a batch at the end of the own log. Followers are sent it before the own disk has it; both work at the same
-    /// time.
+    /// Appends a batch to the leader's log. It is sent to the followers in parallel with the local disk write.
     /// </summary>
     public static Step AppendOwn(
         RaftState s,
@@ -91,14 +92,14 @@ public static class Replication
 
     internal static TimeSpan ResponseTimeout(RaftState s) => s.Settings.Heartbeat * 2;
 
-    /// <summary>What has been unanswered for too long is asked again.</summary>
+    /// <summary>Resets a follower's progress after a response timeout, so that the request is sent again.</summary>
     private static Progress ApplyTimeout(RaftState s, Progress p, Instant now)
     {
         if (p.Waiting is not { } since || now - since < ResponseTimeout(s))
             return p;
         if (p.Mode != ProgressMode.Snapshot)
             return p.ToProbe(p.Match.Next);
-        // A newer snapshot has taken the place of the one that was being sent: begin with that.
+        // If a newer snapshot has replaced the one being sent, start over with the newer one.
         return p.Snapshot!.Position == s.Snapshot!.Position
             ? p with
             {
@@ -113,9 +114,9 @@ public static class Replication
     }
 
     /// <summary>
-    /// Who is its own quorum leads before its disk has the term; more voters are only asked after. Until the marker is
-    /// stored it tells nobody: after a crash it would lead the same term again, with other entries than those that an
-    /// observer had heard of.
+    /// Checks whether the leader may send. A sole voter, unlike others, leads before its term is persisted, so it waits
+    /// until its marker is stored. After a crash it could otherwise lead the same term again, with entries that differ
+    /// from those an observer received.
     /// </summary>
     private static bool MaySpeak(RaftState s) => s.Membership.Quorum > 1 || s.StoredUpTo >= s.Lead!.ServesFrom;
 
@@ -146,7 +147,7 @@ public static class Replication
         return step;
     }
 
-    /// <summary>Sends a follower what it lacks, as far as its progress allows.</summary>
+    /// <summary>Sends a follower its missing entries, as far as its replication mode and window allow.</summary>
     public static Step Feed(RaftState s, MemberId to, Instant now)
     {
         if (!MaySpeak(s))
@@ -244,7 +245,7 @@ public static class Replication
         };
     }
 
-    /// <summary>Entries read from disk for a follower that is behind the tail in memory.</summary>
+    /// <summary>Sends the entries that were read from disk for a follower that is behind the in-memory tail.</summary>
     public static Step OnLogRead(RaftState s, LogRead read)
     {
         if (s.Lead is not { } lead || !lead.Peers.TryGetValue(read.For, out var p) || p.Mode != ProgressMode.Probe)
@@ -276,7 +277,7 @@ public static class Replication
         );
     }
 
-    /// <summary>What was read, cut into messages.</summary>
+    /// <summary>Splits the batches read from disk into append messages.</summary>
     private static IEnumerable<Append> AppendsOf(RaftState s, LogRead read)
     {
         var previous = read.Previous;
@@ -351,18 +352,18 @@ public static class Replication
         return step with { Effects = step.Effects.AddRange(effects) };
     }
 
-    /// <summary>That follower's progress, if this member leads in that term.</summary>
+    /// <summary>Returns a follower's progress, or null unless this member is the leader of the given term.</summary>
     public static Progress? Peer(RaftState s, MemberId from, Term term) =>
         s.Lead is { } lead && term == s.Term && lead.Peers.TryGetValue(from, out var p) ? p : null;
 
-    /// <summary>A follower has answered: reads may have become answerable.</summary>
+    /// <summary>Records a follower's reply and releases the reads that it confirms.</summary>
     public static Step Heard(RaftState s, MemberId from, Progress p, Instant now)
     {
         var heard = p.Moves(s.Lead!.Peers[from], s.Log.Last.Index) ? p with { Moved = now } : p;
         return Lease.Confirm(s with { Lead = s.Lead with { Peers = s.Lead.Peers.SetItem(from, heard) } }, now);
     }
 
-    /// <summary>Commits what a quorum has on disk, if this term wrote it (paper §5.4.2).</summary>
+    /// <summary>Commits what a quorum has stored, if the last entry is from this term (paper §5.4.2).</summary>
     public static Step AdvanceCommit(RaftState s, Instant now)
     {
         if (s.Lead is not { } lead)

@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>Snapshots in resumable chunks, and the trimming of the log that they allow (paper §7).</summary>
+/// <summary>Transfers snapshots in resumable chunks, and trims the log that they cover (Raft paper §7).</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Snapshots
 {
@@ -15,10 +15,10 @@ public static class Snapshots
         return Trim(s with { Snapshot = made.Snapshot, Free = made.Free }, made.Now);
     }
 
-    /// <summary>Trims what a follower held back at the last snapshot. An idle group makes no further one.</summary>
+    /// <summary>Trims entries kept for a follower at the last snapshot, as an idle group makes no new one.</summary>
     internal static Step OnTick(RaftState s, Instant now) => s.Snapshot is null ? Step.Create(s) : Trim(s, now);
 
-    /// <summary>Goes on with the newer snapshot from its beginning, at once.</summary>
+    /// <summary>Immediately restarts a transfer from the beginning of a newer snapshot.</summary>
     public static Step OnReplaced(RaftState s, SnapshotReplaced m) =>
         OnMade(s, new SnapshotMade(m.Now, m.Snapshot))
             .Then(x =>
@@ -50,9 +50,10 @@ public static class Snapshots
                 );
             });
 
-    /// <summary>Drops what is in the snapshot, except for some entries behind it and, on a leader, what followers still
-    /// need that come further. Who answers and stays where it is, since its disk refuses for example, would make the
-    /// leader's log grow without end: it gets the snapshot later.</summary>
+    /// <summary>
+    /// Trims what the snapshot covers, except a margin and what progressing followers need. A stalled follower, such as
+    /// one with a failing disk, gets the snapshot later, or the leader's log would grow without bound.
+    /// </summary>
     private static Step Trim(RaftState s, Instant now)
     {
         var made = s.Snapshot!.Position.Index;
@@ -123,8 +124,8 @@ public static class Snapshots
     }
 
     /// <summary>
-    /// The state is that of the snapshot now; the own log goes on after it where the two agree. A leader may have sent
-    /// more than that meanwhile, and committed it.
+    /// Handles an installed snapshot, keeping the log after it if the two match. A leader may have sent and committed
+    /// further entries in the meantime.
     /// </summary>
     public static Step OnInstalled(RaftState s, SnapshotInstalled installed)
     {

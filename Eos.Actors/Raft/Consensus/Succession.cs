@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Raft;
 
-/// <summary>A leader that steps aside for a member it names (thesis §3.10).</summary>
+/// <summary>Leadership transfer to a member chosen by the leader (Raft thesis §3.10).</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Succession
 {
@@ -20,7 +20,7 @@ public static class Succession
     }
 
     /// <summary>
-    /// The leader is about to stop: the full node that has most of the log, of those that answer, shall lead.
+    /// Transfers leadership before the leader stops, to the responsive voter with the most complete log.
     /// </summary>
     public static Step OnRetire(RaftState s, Retire ask)
     {
@@ -67,9 +67,10 @@ public static class Succession
     private static Step Begin(RaftState s, Leading lead, MemberId to, Instant now) =>
         Proceed(s with { Lead = lead with { Successor = (to, now + s.Settings.ElectionMax, false) } });
 
-    /// <summary>Once all is committed and the successor has all of it, it is asked to stand: so the fate of every write
-    /// is known. The lease is given up first and for the rest of the term, since that request may arrive
-    /// late.</summary>
+    /// <summary>
+    /// Asks the successor to start an election once it has the whole log, fully committed, so every write's outcome is
+    /// known. The lease is given up for the rest of the term, as the request may arrive late.
+    /// </summary>
     public static Step Proceed(RaftState s)
     {
         if (s.Lead is not { Successor: { Asked: false } successor } lead || s.Committed != s.Log.Last.Index)

@@ -3,16 +3,16 @@ using System.ComponentModel;
 namespace Eos.Raft;
 
 /// <summary>
-/// The payload of a <see cref="BatchKind.Commands"/> batch: of each entry the length, as protobuf's varint, and its
-/// bytes.
+/// Encodes the payload of a <see cref="BatchKind.Commands"/> batch: each entry is its length, as a protobuf varint,
+/// followed by its bytes.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EntryFrames
 {
-    /// <summary>Bytes that an entry takes in a payload.</summary>
+    /// <summary>Returns the encoded size of an entry with the given length, in bytes.</summary>
     public static int SizeOf(int length) => VarintSize((uint)length) + length;
 
-    /// <summary>One payload of those entries.</summary>
+    /// <summary>Encodes the entries of the submissions as one payload.</summary>
     public static byte[] Write(IReadOnlyList<ISubmission> submissions)
     {
         var size = 0;
@@ -25,8 +25,8 @@ public static class EntryFrames
         return payload;
     }
 
-    /// <summary>Takes the next entry off the front of a payload; false at its end.</summary>
-    /// <exception cref="InvalidDataException">The payload ends within an entry, or a length is none.</exception>
+    /// <summary>Reads and consumes the next entry of a payload. Returns false at the end of the payload.</summary>
+    /// <exception cref="InvalidDataException">An entry is truncated or its length is invalid.</exception>
     public static bool TryRead(ref ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> entry)
     {
         entry = default;

@@ -3,8 +3,7 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// Knows up to where a log may be trimmed by the bytes that were stored since: at each snapshot it notes how much had
-/// been stored by then.
+/// Computes how far the log may be trimmed under a size limit, by recording the total bytes stored at each snapshot.
 /// </summary>
 internal sealed class LogKeep(long keepBytes)
 {
@@ -22,8 +21,8 @@ internal sealed class LogKeep(long keepBytes)
     }
 
     /// <summary>
-    /// A snapshot up to there has been made. Returns up to where at least so many bytes of entries are left when all
-    /// before goes.
+    /// Records a snapshot. Returns the index up to which the log can be trimmed while at least <c>keepBytes</c> bytes
+    /// of entries remain.
     /// </summary>
     public LogIndex Made(LogIndex snapshot)
     {

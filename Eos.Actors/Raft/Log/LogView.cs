@@ -3,14 +3,11 @@ using System.ComponentModel;
 
 namespace Eos.Raft;
 
-/// <summary>
-/// What the rules know of the log: where it begins and ends, which term wrote what, and the newest batches themselves.
-/// </summary>
-/// <param name="Base">Everything up to here is in a snapshot and may be gone from the log.</param>
-/// <param name="Terms">The first index of each term in the log, ascending; covers everything above
-/// <paramref name="Base"/>.</param>
-/// <param name="Tail">The newest batches, dense, ascending; starts at a batch's first index.</param>
-/// <param name="Last">The last entry.</param>
+/// <summary>The Raft rules' in-memory view of the log: its bounds, its terms and its newest batches.</summary>
+/// <param name="Base">The last position that is in a snapshot and may have been trimmed.</param>
+/// <param name="Terms">The first index of each term above <paramref name="Base"/>, ascending.</param>
+/// <param name="Tail">The newest batches: whole, contiguous and ascending.</param>
+/// <param name="Last">The position of the last entry.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogView(
     LogPosition Base,
@@ -21,15 +18,15 @@ public sealed record LogView(
 {
     public static readonly LogView Empty = new(LogPosition.Start, [], [], LogPosition.Start);
 
-    /// <summary>What the tail's payloads take in memory.</summary>
+    /// <summary>The total size of the payloads in <see cref="Tail"/>, in bytes.</summary>
     public long TailBytes { get; private init; }
 
-    /// <summary>First index that <see cref="Tail"/> holds; one after the last when it holds none.</summary>
+    /// <summary>The first index in <see cref="Tail"/>, or the last index plus one if the tail is empty.</summary>
     public LogIndex TailFirst => Tail.IsEmpty ? Last.Index.Next : Tail[0].First;
 
     /// <summary>
-    /// The term that wrote an index, or null where that is not known any more (trimmed) or not yet (beyond the end).
-    /// Cost: log of the number of terms.
+    /// Returns the term of the entry at an index, or null if the entry was trimmed or is beyond the end of the log. The
+    /// cost is logarithmic in the number of terms.
     /// </summary>
     public Term? TermAt(LogIndex index)
     {
@@ -53,7 +50,7 @@ public sealed record LogView(
     public bool Has(LogPosition position) => TermAt(position.Index) == position.Term;
 
     /// <summary>
-    /// The last index not above <paramref name="index"/> that was written by <paramref name="term"/> or an earlier one.
+    /// Returns the last position at or below <paramref name="index"/> whose term is <paramref name="term"/> or earlier.
     /// </summary>
     public LogPosition LastNotAfter(Term term, LogIndex index)
     {
@@ -87,7 +84,7 @@ public sealed record LogView(
         };
     }
 
-    /// <summary>Drops everything from an index on, which must be the first of a batch.</summary>
+    /// <summary>Removes all entries at or after an index, which must be the first index of a batch.</summary>
     public LogView TruncateFrom(LogIndex from)
     {
         var terms = Terms;
@@ -106,7 +103,7 @@ public sealed record LogView(
     }
 
     /// <summary>
-    /// Forgets batches once there are twice as many, or twice as many bytes, as are to be kept; they stay on disk.
+    /// Drops old batches from the in-memory tail once it exceeds twice the count or size to keep. They stay on disk.
     /// </summary>
     public LogView Shorten(int keep, long keepBytes)
     {
@@ -119,7 +116,7 @@ public sealed record LogView(
         return this with { Tail = Tail.RemoveRange(0, drop), TailBytes = bytes };
     }
 
-    /// <summary>Everything up to that position is in a snapshot: the log begins after it.</summary>
+    /// <summary>Returns a view that starts after a snapshot's position.</summary>
     public LogView StartAfter(LogPosition position)
     {
         if (position.Index <= Base.Index)
@@ -140,8 +137,8 @@ public sealed record LogView(
     }
 
     /// <summary>
-    /// Batches after an index, from the tail, until so many bytes are reached (at least one). Null: the tail does not
-    /// reach back so far.
+    /// Returns the batches after an index, up to a size limit but at least one. Returns null if the tail does not reach
+    /// back that far.
     /// </summary>
     public ImmutableArray<LogBatch>? After(LogIndex index, ulong maxBytes)
     {
@@ -162,7 +159,7 @@ public sealed record LogView(
         return FirstOf(Tail, low, maxBytes);
     }
 
-    /// <summary>The batches from that one on, until so many bytes are reached (at least one).</summary>
+    /// <summary>Returns the batches from <c>first</c> on, up to a size limit but at least one.</summary>
     internal static ImmutableArray<LogBatch> FirstOf(IReadOnlyList<LogBatch> batches, int first, ulong maxBytes)
     {
         var found = ImmutableArray.CreateBuilder<LogBatch>();

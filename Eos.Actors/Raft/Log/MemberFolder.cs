@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Raft;
 
-/// <summary>What a member notes about its folder for its next start.</summary>
+/// <summary>The folder of a Raft member: its file paths, and the marker files that its next start reads.</summary>
 internal sealed class MemberFolder(string path)
 {
     public string Log => Path.Combine(path, "log.db");
@@ -16,18 +16,18 @@ internal sealed class MemberFolder(string path)
 
     private string RejoinMarker => path + ".rejoined";
 
-    /// <summary>Has the next start verify the whole log.</summary>
+    /// <summary>Makes the next start verify the whole log.</summary>
     public void MarkLogSuspect() => StableStorage.WriteFile(LogMarker, []);
 
     public void MarkLogVerified() => File.Delete(LogMarker);
 
-    /// <summary>Who founds the group. A member whose files were moved aside waits to be added instead.</summary>
+    /// <summary>Returns the founders, or none if the files were moved aside and the member must be re-added.</summary>
     public Membership Founders(MemberId self, ImmutableArray<MemberId> members) =>
         File.Exists(RejoinMarker) ? Membership.FromVoters([]) : RaftStart.Founders(self, members);
 
     /// <summary>
-    /// Moves log and state aside in one step. The group must have removed the member before, because it forgets its
-    /// vote and the entries that it has acknowledged.
+    /// Atomically moves the log and state aside. The group must have removed the member first, because the member loses
+    /// its vote and the entries that it has acknowledged.
     /// </summary>
     public void MoveAside()
     {

@@ -5,15 +5,14 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// A member's log on disk. One thread of its own does all of SQLite's work: what waits when it becomes free shares one
-/// transaction and one fsync, and is told so in order. When the disk refuses, nothing is told; the writes stay first in
-/// the queue and are tried again, so the log never has a hole. Questions that could not be answered are asked again
-/// likewise. Callbacks run on that thread: they hand on and return.
+/// A Raft member's log on disk. A dedicated thread does all SQLite work. Queued writes share one transaction and one
+/// fsync, and complete in order. After a disk error, the failed writes stay at the head of the queue and are retried,
+/// so the log never has a gap. Failed reads are retried too. Callbacks run on the log's thread and must return quickly.
 /// </summary>
 /// <remarks>
-/// A transaction whose fsync failed may be on the disk or not. The file is then opened again, which finds out and syncs
-/// what is there; if the transaction is in it, that is told, else it is done again. So its writes stay together until
-/// then, and new ones wait behind them.
+/// A transaction whose fsync failed may or may not be on disk. The file is then reopened, which syncs its contents. If
+/// it contains the transaction, the writes complete; otherwise they are repeated. Until then they stay together, and
+/// new writes wait behind them.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLog : IDisposable
@@ -22,7 +21,7 @@ public sealed class RaftLog : IDisposable
 
     private sealed record Write(Func<RaftLogRows, LogPosition> Apply, Action<LogPosition> Done);
 
-    /// <summary>A transaction whose commit failed: where the log ends with it, and what its writes are told.</summary>
+    /// <summary>A transaction whose commit may have failed, with the resulting log state and write results.</summary>
     private sealed record Doubt(RaftLogRows.Ends With, LogPosition[] Told);
 
     private sealed record Question(LogIndex From, ulong MaxBytes, Action<RaftLogSlice> Found);
@@ -38,14 +37,14 @@ public sealed class RaftLog : IDisposable
     private LogIndex _trimTo;
     private bool _closing;
 
-    // the thread's own
+    // Used only by the log's thread.
     private readonly List<Write> _group = [];
     private readonly List<Question> _questions = [];
     private SqliteFile? _db;
     private RaftLogRows _rows;
     private Doubt? _doubt;
     private LogIndex _trimming;
-    private bool _untidy = true; // an earlier life may have left something
+    private bool _untidy = true; // An earlier run may have left cleanup work.
     private bool _failing;
     private bool _broken;
 
@@ -70,15 +69,16 @@ public sealed class RaftLog : IDisposable
         _thread.Start();
     }
 
-    /// <summary>What was in the file when it was opened.</summary>
+    /// <summary>The contents of the file when it was opened.</summary>
     public RaftLogContents Contents { get; }
 
-    /// <summary>Opens the log of that member, or makes an empty one.</summary>
-    /// <param name="create">False where the member is known to have had a log: then a missing one is refused.</param>
-    /// <param name="health">Told once when the disk refuses, and with null when it works again. A
-    /// <see cref="RaftLogRefused"/> or an <see cref="InvalidOperationException"/> is for good: nothing is stored or
-    /// told any more.</param>
-    /// <exception cref="RaftLogRefused">Torn, corrupt, foreign or in use.</exception>
+    /// <summary>Opens a member's log, or creates an empty one.</summary>
+    /// <param name="create">False if the member is known to have had a log; a missing file is then an error.</param>
+    /// <param name="health">
+    /// Called once on a disk error, and with null on recovery. A <see cref="RaftLogRefused"/> or an
+    /// <see cref="InvalidOperationException"/> is permanent: no further writes or callbacks follow.
+    /// </param>
+    /// <exception cref="RaftLogRefused">The file is torn, corrupt, in use or not this member's.</exception>
     public static RaftLog Open(
         string file,
         RaftLogIdentity identity,
@@ -87,7 +87,7 @@ public sealed class RaftLog : IDisposable
         Action<Exception?> health
     ) => Open(file, identity, create, settings, health, verify: false);
 
-    /// <summary>The same; with <paramref name="verify"/> it reads and checks the whole file first.</summary>
+    /// <summary>Opens a member's log. If <paramref name="verify"/> is set, checks the whole file first.</summary>
     internal static RaftLog Open(
         string file,
         RaftLogIdentity identity,
@@ -116,29 +116,29 @@ public sealed class RaftLog : IDisposable
     }
 
     /// <summary>
-    /// Stores term, vote and batches; <paramref name="stored"/> gets the end of the log once this and all before is on
-    /// stable storage.
+    /// Stores a term, a vote and batches. <paramref name="stored"/> receives the end of the log once this write and all
+    /// earlier ones are on stable storage.
     /// </summary>
     public void Store(Persist what, Action<LogPosition> stored) => Add(new Write(rows => rows.Put(what), stored));
 
     /// <summary>
-    /// Remembers that a snapshot is about to replace the state, so that a crash between that and
-    /// <see cref="StartAfter"/> is understood.
+    /// Records that a snapshot is about to replace the state, so that recovery can recognize a crash between the
+    /// replacement and <see cref="StartAfter"/>.
     /// </summary>
     public void Expect(LogPosition snapshot, Action<LogPosition> done) =>
         Add(new Write(rows => rows.Expect(snapshot), done));
 
     /// <summary>
-    /// A snapshot is in use as the state: the log goes on after it where the two agree, else it begins there.
+    /// Makes the log start after an installed snapshot. Later entries are kept only if the log contains that position.
     /// </summary>
     public void StartAfter(LogPosition position, TimeSpan logTime, Action<LogPosition> done) =>
         Add(new Write(rows => rows.StartAfter(position, logTime), done));
 
-    /// <summary>Keeps what another member was last known to have; null: forgets it.</summary>
+    /// <summary>Stores the last known log state of another member, or deletes it if <c>trace</c> is null.</summary>
     public void Trace(MemberId member, MemberTrace? trace) =>
         Add(new Write(rows => rows.Trace(member, trace), _ => { }));
 
-    /// <summary>Whole batches up to there may go. They go in pieces, beside the writes.</summary>
+    /// <summary>Schedules the removal of whole batches up to an index, in small steps alongside writes.</summary>
     public void Trim(LogIndex upTo)
     {
         lock (_gate)
@@ -149,7 +149,7 @@ public sealed class RaftLog : IDisposable
     }
 
     /// <summary>
-    /// Batches from an index on; see <see cref="ReadLog"/>. Is not answered when the log is broken for good.
+    /// Reads batches from an index on; see <see cref="ReadLog"/>. Never completes if the log has failed permanently.
     /// </summary>
     public void Read(LogIndex from, ulong maxBytes, Action<RaftLogSlice> found)
     {
@@ -160,7 +160,7 @@ public sealed class RaftLog : IDisposable
         }
     }
 
-    /// <summary>Stores what waits, unless the disk refuses, and closes the file.</summary>
+    /// <summary>Stores the queued writes, unless the disk is failing, and closes the file.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -228,7 +228,7 @@ public sealed class RaftLog : IDisposable
 
     private bool HasTidying => !_broken && !_closing && (_untidy || _trimTo > _trimming);
 
-    /// <summary>True: nothing is left to store.</summary>
+    /// <summary>Stores the pending writes in one transaction. Returns true if none remain.</summary>
     private bool StoreGroup()
     {
         if (_group.Count == 0 && !_untidy && !_failing)
@@ -267,7 +267,7 @@ public sealed class RaftLog : IDisposable
         _group.Clear();
     }
 
-    /// <summary>All is stored and told already; if the disk refuses this, the next write finds out.</summary>
+    /// <summary>Checkpoints if due. All writes are already durable, so errors are left to the next write.</summary>
     private void Checkpoint()
     {
         try
@@ -281,7 +281,7 @@ public sealed class RaftLog : IDisposable
         }
     }
 
-    /// <summary>After anything worse than a full disk the file is opened again.</summary>
+    /// <summary>Rolls back a failed transaction. After any error but a full disk, the file is reopened.</summary>
     private void Undo(Exception failure, RaftLogRows.Ends before)
     {
         _rows.Forget(before);
@@ -316,16 +316,14 @@ public sealed class RaftLog : IDisposable
         _failing = false;
     }
 
-    /// <summary>
-    /// Nothing more is written on this connection: another fsync could succeed without the bytes that were lost.
-    /// </summary>
+    /// <summary>Abandons the connection, because a later fsync on it could succeed without the lost bytes.</summary>
     private void Close()
     {
         _db?.Abandon();
         _db = null;
     }
 
-    /// <summary>False: the disk refuses still.</summary>
+    /// <summary>Reopens the file if it is closed. Returns false if that fails.</summary>
     private bool Opened()
     {
         if (_db is not null)
@@ -343,8 +341,7 @@ public sealed class RaftLog : IDisposable
     }
 
     /// <summary>
-    /// The file must say what it said before, or what the transaction under way would make it say. All of that is on
-    /// stable storage then.
+    /// Reopens and syncs the file. Its contents must match the state either before or after the uncertain transaction.
     /// </summary>
     private void Reopen()
     {
@@ -372,7 +369,7 @@ public sealed class RaftLog : IDisposable
         }
     }
 
-    /// <summary>True: no question is left. What could not be read is read again later, in order.</summary>
+    /// <summary>Serves pending reads, and returns true if none remain. Failed reads are retried in order.</summary>
     private bool Answer()
     {
         if (_questions.Count == 0)

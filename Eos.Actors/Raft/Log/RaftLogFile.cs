@@ -4,17 +4,15 @@ using Eos.Kernel;
 
 namespace Eos.Raft;
 
-/// <summary>Whose log a file is.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogIdentity(string Cluster, MemberId Member);
 
-/// <summary>What a member starts with. The batches themselves stay on disk: the view's tail is empty.</summary>
-/// <param name="Memberships">Those in the log, oldest first.</param>
-/// <param name="LogTime">Log time of the last entry, also when that has been trimmed.</param>
-/// <param name="Folder">Drawn when the log was made.</param>
-/// <param name="Traces">What other members were last known to have.</param>
-/// <param name="Expected">A snapshot that was about to replace the state; only a state at just this place may be
-///     beyond the log's end.</param>
+/// <summary>The log state that a member starts with. The batches stay on disk, so the view's tail is empty.</summary>
+/// <param name="Memberships">The memberships in the log, oldest first.</param>
+/// <param name="LogTime">The log time of the last entry, even if that entry has been trimmed.</param>
+/// <param name="Folder">A random id of the member's folder, generated when the log was created.</param>
+/// <param name="Traces">The last known log state of each other member.</param>
+/// <param name="Expected">The position of a pending snapshot: the only state that may be ahead of the log.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogContents(
     Term Term,
@@ -27,11 +25,11 @@ public sealed record RaftLogContents(
     ImmutableDictionary<MemberId, MemberTrace> Traces
 );
 
-/// <summary>Batches that were read, and the position before them.</summary>
+/// <summary>Batches read from the log, and the position that precedes them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogSlice(LogPosition Previous, ImmutableArray<LogBatch> Batches);
 
-/// <summary>This file can't be this member's log. The message names the file and the cure.</summary>
+/// <summary>Thrown when a file can't be used as this member's log. The message names the file and the remedy.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLogRefused : Exception
 {
@@ -43,10 +41,10 @@ public sealed class RaftLogRefused : Exception
     internal RaftLogRefused(string subject, string what, string cure, Exception? cause = null)
         : base($"{subject} {what}{cure}", cause) => What = what;
 
-    /// <summary>What is wrong with it, without file and cure: `is damaged: …`.</summary>
+    /// <summary>The problem, without the file name and the remedy, such as <c>is damaged: …</c>.</summary>
     public string What { get; }
 
-    /// <summary>The log is damaged, missing or outdated, as opposed to foreign, in use or on a failing disk.</summary>
+    /// <summary>Whether the log is damaged, missing or outdated, rather than foreign, locked or unreadable.</summary>
     internal bool IsDamage { get; init; }
 
     internal static RaftLogRefused File(string file, string what, string cure, Exception? cause = null) =>
@@ -69,19 +67,19 @@ public sealed class RaftLogRefused : Exception
     internal static RaftLogRefused Unusable(string file, Exception e) =>
         File(file, $"can't be opened: {e.Message}", ". Make its folder exist, writable and with free space", e);
 
-    /// <summary>Whether a disk that refused may take it later; anything else is for good.</summary>
+    /// <summary>Checks whether an error may be transient. All other errors are permanent.</summary>
     internal static bool MayPass(Exception failure) =>
         failure is SqliteFailure { IsDamage: false } or IOException or UnauthorizedAccessException;
 }
 
-/// <summary>Opens a log's file, for this process alone, and makes sure whose it is.</summary>
+/// <summary>Opens a log file exclusively and verifies its owner.</summary>
 internal static class RaftLogFile
 {
-    private const int ApplicationId = 0x456f7352; // "EosR", in the header of the file
+    private const int ApplicationId = 0x456f7352; // "EosR", stored in the file header
     private const int Format = 2;
 
-    /// <summary>What the log says when this returns is on stable storage.</summary>
-    /// <exception cref="RaftLogRefused"/>
+    /// <summary>Opens a log file, and returns once its contents are on stable storage.</summary>
+    /// <exception cref="RaftLogRefused">The file can't be used as this member's log.</exception>
     public static SqliteFile Open(string file, RaftLogIdentity identity, bool create, RaftLogSettings settings)
     {
         if (!create && !File.Exists(file))
@@ -94,7 +92,7 @@ internal static class RaftLogFile
             Prepare(db, settings);
             if (isNew)
                 Begin(db, identity, create);
-            // SQLite does so too, and ignores the outcome
+            // SQLite also syncs the folder, but ignores errors.
             StableStorage.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
             return db;
         }
@@ -110,9 +108,9 @@ internal static class RaftLogFile
     }
 
     /// <summary>
-    /// Who was killed in a commit, or whose fsync failed, leaves files of which the system's memory may have more than
-    /// the disk, and may not know it. SQLite reads them all the same. So that is forgotten first, and the write-ahead
-    /// file is written again. The database needs no writing: the write-ahead file has whatever was not synced there.
+    /// Drops the cached pages of the database and rewrites its write-ahead file. After a crash during a commit or a
+    /// failed fsync, the page cache may hold data that is not on disk and not marked dirty, and SQLite would read it.
+    /// The database needs no rewrite, because the write-ahead file holds everything that was not synced to it.
     /// </summary>
     private static void Settle(string file, RaftLogIdentity identity, RaftLogSettings settings)
     {
@@ -123,7 +121,7 @@ internal static class RaftLogFile
         try
         {
             StableStorage.WriteAgain(ahead);
-            StableStorage.Forget(file); // last: it ends the lock
+            StableStorage.Forget(file); // Must come last, because it releases the file lock.
         }
         finally
         {
@@ -131,7 +129,7 @@ internal static class RaftLogFile
         }
     }
 
-    /// <summary>No other process can open it from here on, so there is no shared memory file.</summary>
+    /// <summary>Opens the database with an exclusive lock, so SQLite needs no shared memory file.</summary>
     private static SqliteFile OpenAlone(
         string file,
         RaftLogIdentity identity,
@@ -160,8 +158,8 @@ internal static class RaftLogFile
         }
     }
 
-    /// <summary>Whose log it is.</summary>
-    /// <exception cref="RaftLogRefused"/>
+    /// <summary>Returns the owner of a log file.</summary>
+    /// <exception cref="RaftLogRefused">The file is not a readable Raft log.</exception>
     public static RaftLogIdentity OwnerOf(string file, RaftLogSettings settings)
     {
         SqliteFile? db = null;
@@ -183,7 +181,7 @@ internal static class RaftLogFile
     {
         db.Run("PRAGMA journal_mode = WAL");
         db.Run("PRAGMA synchronous = FULL");
-        db.Run("PRAGMA wal_autocheckpoint = 0"); // it tells of no error
+        db.Run("PRAGMA wal_autocheckpoint = 0"); // Automatic checkpoints do not report errors.
         db.Run($"PRAGMA journal_size_limit = {settings.CheckpointAfter * 2}");
     }
 

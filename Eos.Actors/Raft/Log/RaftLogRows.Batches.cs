@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Raft;
 
-/// <summary>The rows of the entries themselves.</summary>
+/// <summary>Reads and writes the batch rows of the log.</summary>
 internal sealed partial class RaftLogRows
 {
-    /// <summary>Drops up to a number of whole batches that end at or below an index. True: there is more.</summary>
+    /// <summary>Deletes up to <c>max</c> whole batches up to an index. Returns true if more remain.</summary>
     public bool Trim(LogIndex upTo, int max)
     {
         LogBatch? last = null;
@@ -31,8 +31,8 @@ internal sealed partial class RaftLogRows
     }
 
     /// <summary>
-    /// Batches from the one that holds an index on, until so many bytes are reached (at least one). None when that
-    /// index is trimmed or not there yet.
+    /// Reads batches, starting with the one that contains an index, up to a size limit but at least one. Returns no
+    /// batches if the index has been trimmed or is beyond the end of the log.
     /// </summary>
     public RaftLogSlice Read(LogIndex from, ulong maxBytes)
     {
@@ -61,7 +61,7 @@ internal sealed partial class RaftLogRows
         return new RaftLogSlice(previous, found.ToImmutable());
     }
 
-    /// <summary>Checks the structure of the file and every batch. Cost: reads everything.</summary>
+    /// <summary>Checks the structure of the file and every batch. Reads the whole file.</summary>
     public void Verify()
     {
         if (db.FindCorruption() is { } corruption)
@@ -76,7 +76,7 @@ internal sealed partial class RaftLogRows
                     : throw Damage($"entry {next} is gone");
     }
 
-    /// <summary>The table of terms has no checksums, so it is compared with the batches at each new term.</summary>
+    /// <summary>Compares the terms table, which has no checksums, with the batches at each term boundary.</summary>
     private void VerifyTerms(LogView view)
     {
         var edges = view

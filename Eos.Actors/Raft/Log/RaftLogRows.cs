@@ -6,8 +6,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Raft;
 
 /// <summary>
-/// The tables of a Raft log: one row a batch, with its checksum, and one row of what must not be forgotten. Used by one
-/// thread at a time.
+/// The tables of a Raft log: one checksummed row per batch, and one row of hard state (term, vote and log base). Not
+/// thread-safe.
 /// </summary>
 internal sealed partial class RaftLogRows(SqliteFile db)
 {
@@ -15,7 +15,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
 
     private const string Select = "SELECT first, count, term, time, kind, payload, crc FROM batches ";
 
-    /// <summary>What the one row says, and where the log ends.</summary>
+    /// <summary>The hard state and the end of the log.</summary>
     public readonly record struct Ends(
         Term Term,
         MemberId? Vote,
@@ -26,7 +26,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         LogPosition Expected
     )
     {
-        /// <summary>Whether both are the same but for what was trimmed.</summary>
+        /// <summary>Checks whether two states are equal, ignoring how far the log was trimmed.</summary>
         public bool Agrees(Ends other) => this with { Base = other.Base, BaseTime = other.BaseTime } == other;
     }
 
@@ -38,7 +38,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
 
     public static void Create(SqliteFile db)
     {
-        // With rowids an append writes one page. Logs of earlier versions have none, and take the same statements.
+        // With rowids, an append writes one page. The same statements work on older logs, which have no rowids.
         db.Run(
             "CREATE TABLE batches (first INTEGER PRIMARY KEY, count INTEGER NOT NULL, term INTEGER NOT NULL, time "
                 + "INTEGER NOT NULL, kind INTEGER NOT NULL, payload BLOB NOT NULL, crc INTEGER NOT NULL)"
@@ -57,7 +57,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         new RaftLogRows(db).SaveHard();
     }
 
-    /// <summary>Reads the ends. Cost: constant.</summary>
+    /// <summary>Loads the hard state and the end of the log, in constant time.</summary>
     public void Load()
     {
         using (
@@ -91,14 +91,14 @@ internal sealed partial class RaftLogRows(SqliteFile db)
             throw Damage($"its entries do not begin after {_ends.Base.Index}");
     }
 
-    /// <summary>Drawn when the log was made.</summary>
+    /// <summary>Returns the random folder id that was generated when the log was created.</summary>
     public string Folder()
     {
         using var row = db.Query("SELECT folder FROM identity WHERE id = 1").Rows();
         return row.Next() ? row.Text(0) : throw Damage("it does not say whose it is");
     }
 
-    /// <summary>What other members were last known to have.</summary>
+    /// <summary>Returns the last known log state of each other member.</summary>
     public ImmutableDictionary<MemberId, MemberTrace> Traces()
     {
         var traces = ImmutableDictionary.CreateBuilder<MemberId, MemberTrace>();
@@ -116,7 +116,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         return traces.ToImmutable();
     }
 
-    /// <summary>Within a transaction. Keeps or forgets what another member has.</summary>
+    /// <summary>Stores or deletes the trace of another member. Must run in a transaction.</summary>
     public LogPosition Trace(MemberId member, MemberTrace? trace)
     {
         if (trace is null)
@@ -138,9 +138,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         return _ends.Last;
     }
 
-    /// <summary>
-    /// Everything that a member starts with, except the batches. Cost: the number of terms and memberships in the log.
-    /// </summary>
+    /// <summary>Reads a member's initial state, without batches, in time linear in terms and memberships.</summary>
     public RaftLogContents Contents()
     {
         var terms = ImmutableArray.CreateBuilder<(Term Term, LogIndex First)>();
@@ -168,7 +166,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         );
     }
 
-    /// <summary>Within a transaction. Returns the last entry then.</summary>
+    /// <summary>Applies a write and returns the new end of the log. Must run in a transaction.</summary>
     public LogPosition Put(Persist what)
     {
         if (what.TruncateFrom is { } from && from <= _ends.Last.Index)
@@ -184,8 +182,8 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     }
 
     /// <summary>
-    /// A snapshot up to that position is about to replace the state: <see cref="StartAfter"/> follows, or it was not
-    /// used.
+    /// Records that a snapshot at this position is about to replace the state. <see cref="StartAfter"/> follows if the
+    /// snapshot is installed.
     /// </summary>
     public LogPosition Expect(LogPosition position)
     {
@@ -197,7 +195,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     }
 
     /// <summary>
-    /// A snapshot up to that position is in use: the log goes on after it where it has it, else it is empty.
+    /// Makes the log start after an installed snapshot. The log is emptied if it does not contain that position.
     /// </summary>
     public LogPosition StartAfter(LogPosition position, TimeSpan logTime)
     {
@@ -216,7 +214,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     }
 
     /// <summary>
-    /// Gives free pages back to the file system when they outnumber the used ones. True: there are more to give.
+    /// Returns free pages to the file system when they outnumber the used ones. Returns true if more remain.
     /// </summary>
     public bool Vacuum(int max)
     {
@@ -232,8 +230,8 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     }
 
     /// <summary>
-    /// Outside of a transaction. Moves the write-ahead file into the database when that is due, or when
-    /// <see cref="Vacuum"/> has given all that it will: those pages leave the database only then.
+    /// Moves the write-ahead file into the database when a checkpoint is due, or when <see cref="Vacuum"/> has
+    /// finished, since the database shrinks only then. Must run outside a transaction.
     /// </summary>
     public void Checkpoint(long after, bool givesMore)
     {
@@ -245,7 +243,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         _ahead = 0;
     }
 
-    /// <summary>The transaction was rolled back: what is known is as before.</summary>
+    /// <summary>Restores the cached state after a rollback.</summary>
     public void Forget(Ends before) => _ends = before;
 
     private void SaveHard() =>

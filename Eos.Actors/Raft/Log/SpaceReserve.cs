@@ -1,12 +1,11 @@
 namespace Eos.Raft;
 
 /// <summary>
-/// Space for a member's files on a disk that others fill as well: a file that is removed when the disk is full, so that
-/// log and state go on, and made again when there is room. Safe for concurrent use.
+/// Reserves space for a member on a shared disk. The reserve file is deleted when the disk is full, so that the log and
+/// state can keep writing, and is recreated when space is available. Thread-safe.
 /// </summary>
-/// <param name="folder">The member's.</param>
-/// <param name="size">Bytes; 0: none. A disk that has not twice as many free is too small for it.</param>
-/// <param name="health">Told when the member lives on it, and with null when it is there again.</param>
+/// <param name="size">The size in bytes, or 0 for no reserve. Creating it needs twice as much free space.</param>
+/// <param name="health">Called with an error when the reserve is released, and with null once it is recreated.</param>
 internal sealed class SpaceReserve(string folder, long size, Action<Exception?> health)
 {
     private readonly Lock _gate = new();
@@ -14,7 +13,7 @@ internal sealed class SpaceReserve(string folder, long size, Action<Exception?> 
     private bool _isUsed;
 
     /// <summary>
-    /// Looks at how much is free. To be called from time to time, and when the disk refuses something.
+    /// Creates or releases the reserve, based on free space. Call periodically and after disk errors.
     /// </summary>
     public void Check()
     {
@@ -32,7 +31,7 @@ internal sealed class SpaceReserve(string folder, long size, Action<Exception?> 
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // log and state meet the same disk, and tell
+                // The log and the state are on the same disk, and report its errors.
             }
         }
     }

@@ -7,8 +7,8 @@ using ZstdSharp;
 namespace Eos.Services;
 
 /// <summary>
-/// The audit files of one node: lines of JSON in frames of Zstandard. Each call adds a whole frame and syncs it, so a
-/// file can be read while it grows, and after a crash. Failures are those of <see cref="File"/>.
+/// Writes a node's audit files, as JSON lines in Zstandard frames. Each call appends and syncs a whole frame, so a file
+/// is readable while it grows and after a crash. Throws the same exceptions as <see cref="File"/>.
 /// </summary>
 internal sealed class AuditFiles(string folder, TimeSpan rotation)
 {
@@ -27,7 +27,7 @@ internal sealed class AuditFiles(string folder, TimeSpan rotation)
             lines.WriteByte((byte)'\n');
         }
         var (path, until) = _file is { } open && now < open.Until ? open : Begin(now);
-        _file = null; // nothing is written behind a part of a frame
+        _file = null; // If this write fails, start a new file rather than append to a partial frame.
         using var compressor = new Compressor();
         using var file = new FileStream(path, FileMode.Append);
         file.Write(compressor.Wrap(lines.ToArray()));

@@ -8,12 +8,12 @@ using Eos.Traffic;
 
 namespace Eos.Services;
 
-/// <summary>Writes what its node's gateway has done to the audit files, each second. Path: `/user/audit`.</summary>
+/// <summary>The actor <c>/user/audit</c>, which writes the gateway's audit records to files every second.</summary>
 internal sealed class AuditLog : ReceiveActor, IWithTimers
 {
     public const string Name = "audit";
 
-    /// <summary>Records that wait while the files can't be written. Further ones are counted and lost.</summary>
+    /// <summary>The max number of records buffered during write errors. The rest are counted and dropped.</summary>
     private const int MaxWaiting = 1_000_000;
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(6);
@@ -24,7 +24,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
     private readonly IClock _clock;
     private readonly List<AuditRecord> _waiting = [];
 
-    /// <summary>The modes of the directories that were asked in this second.</summary>
+    /// <summary>The audit modes of the directories looked up since the last flush.</summary>
     private readonly Dictionary<string, Task<string>> _modes = [];
     private bool _isFailing;
     private long _lost;
@@ -65,7 +65,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
             _lost++;
     }
 
-    /// <summary>That of the directory above the path; of a listing that of the directory itself.</summary>
+    /// <summary>Returns the audit mode of the parent directory or, for a listing, of the directory itself.</summary>
     private Task<string> ModeOfAsync(AuditRecord record)
     {
         var path = record.Path.TrimEnd('/');
@@ -75,7 +75,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
                 : path[..Math.Clamp(path.LastIndexOf('/'), 0, path.Length)];
         return _modes.TryGetValue(directory, out var asked) ? asked : _modes[directory] = AskAsync(_client.Value);
 
-        // where nobody can say, the record is kept
+        // If the mode can't be read, modifications are still recorded.
         async Task<string> AskAsync(EosClient client)
         {
             try

@@ -3,12 +3,12 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>What the audit log has: `eos.audit` in eos.reference.conf.</summary>
-/// <param name="Suffixes">Of the files whose reads the mode `default` records.</param>
-/// <param name="Rotation">After this time a new file begins.</param>
+/// <summary>The audit log settings, from <c>eos.audit</c> in eos.reference.conf.</summary>
+/// <param name="Suffixes">The name suffixes of the files whose reads are recorded in the mode <c>default</c>.</param>
+/// <param name="Rotation">The time after which a new file is started.</param>
 internal sealed record AuditSettings(string Mode, IReadOnlyList<string> Suffixes, TimeSpan Rotation)
 {
-    /// <summary>The mode in which each directory has its own, in this attribute.</summary>
+    /// <summary>The mode in which each directory sets its own mode, and the attribute that holds it.</summary>
     public const string ByAttribute = "attribute",
         Key = "sys.audit";
 

@@ -7,11 +7,11 @@ namespace Eos.Services;
 
 internal static class Auditing
 {
-    /// <summary>The actor writes files.</summary>
+    /// <summary>A dispatcher with a dedicated thread, because the actor blocks on file writes.</summary>
     private const string OwnThread = "akka.io.pinned-dispatcher";
 
     /// <summary>Starts the node's <see cref="AuditLog"/>.</summary>
-    /// <returns>Null: nothing is audited.</returns>
+    /// <returns>The actor, or null if auditing is off.</returns>
     public static IActorRef? Start(ActorSystem system, IClock clock)
     {
         var settings = AuditSettings.From(new Kernel.Settings(system.Settings.Config, "eos.audit"));

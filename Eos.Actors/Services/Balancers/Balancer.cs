@@ -7,21 +7,21 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>A filesystem that may give files in a round.</summary>
-/// <param name="Level">The name under which the plan knows it, its group or its geotag.</param>
-/// <param name="Plan">The move of a healthy file, booked in the plan; null: it stays.</param>
+/// <summary>A filesystem from which files may be moved in a balancing round.</summary>
+/// <param name="Level">The name of its fill level in the plan: its own id, its group or its geotag.</param>
+/// <param name="Plan">Plans and reserves the move of a healthy file, or returns null if the file stays.</param>
 internal sealed record Giver(FsId Fs, FillPlan Levels, string Level, Func<SourceItem, FileHealth, BookedMove?> Plan);
 
-/// <summary>A job, and what was booked for it.</summary>
+/// <summary>A move job, with the target and the bytes that were reserved for it in the fill plan.</summary>
 internal sealed record BookedMove(Job Job, string Target, double Bytes);
 
 /// <summary>
-/// What balancers have in common. A round plans with the levels of one moment and books its own moves. The next round
-/// begins when the reports show those moves, so that nothing is moved back and forth.
+/// The base class of balancers. Each round plans from one snapshot of the fill levels and tracks its own moves. The
+/// next round starts once reports reflect those moves, so that nothing is moved back and forth.
 /// </summary>
 internal abstract class Balancer : IService
 {
-    /// <summary>Users change the levels too: a round that is still busy ends after this time.</summary>
+    /// <summary>The max duration of a round. Users also change the fill levels, so a plan goes stale.</summary>
     private static readonly TimeSpan LongestRound = TimeSpan.FromMinutes(10);
 
     private List<(Giver Giver, Source Source)> _round = [];
@@ -32,7 +32,7 @@ internal abstract class Balancer : IService
     private int _unfinished;
     private bool _isPlanning;
 
-    /// <summary>Also the switch of a space.</summary>
+    /// <summary>The service name, which is also the space setting that enables the balancer.</summary>
     public abstract string Name { get; }
 
     public bool TakesBatches => true;
@@ -74,7 +74,7 @@ internal abstract class Balancer : IService
 
     protected abstract IEnumerable<Giver> Givers(string space, ServiceFacts facts);
 
-    /// <summary>Whether a filesystem may get the copy that another has, without making the file less safe.</summary>
+    /// <summary>Checks whether a copy can move to the target filesystem without making the file less safe.</summary>
     protected static bool MayTake(
         Candidate target,
         FsId source,
@@ -102,7 +102,7 @@ internal abstract class Balancer : IService
         int Nearness(string geotag) => others.Sum(other => Geotags.Common(other, geotag));
     }
 
-    /// <summary>Bytes of a file on each of its filesystems.</summary>
+    /// <summary>Returns the number of bytes that a file occupies on each of its filesystems.</summary>
     protected static ulong ShareOf(Content content) => content.Size / (ulong)content.Layout.Needed;
 
     protected static Job MoveCopy(SourceItem item, FsId from, FsId to) =>

@@ -5,7 +5,7 @@ using Eos.Views;
 namespace Eos.Services;
 
 /// <summary>
-/// Evens out the geotags of a space by moving single copies within their groups. Copies never come closer.
+/// Evens out the geotags of a space by moving single copies within their groups, never closer to each other.
 /// </summary>
 internal sealed class GeoBalancer : Balancer
 {

@@ -24,7 +24,7 @@ internal sealed class GroupBalancer : Balancer
 
         BookedMove? Plan(FstProtocol.FsIdentity source, SourceItem item)
         {
-            // a file is on several filesystems of its group, and the first speaks for it
+            // A file is on several filesystems of its group, so plan its move only from the first one.
             var content = item.Entry!.File.Content;
             if (content.Size < smallest || content.Size > largest || content.Locations[0] != source.Id)
                 return null;

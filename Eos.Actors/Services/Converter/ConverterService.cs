@@ -4,7 +4,7 @@ using Eos.Scheduling;
 
 namespace Eos.Services;
 
-/// <summary>Carries out the conversions that commands and policies have asked for. While it is off they wait.</summary>
+/// <summary>Runs the conversions that commands and policies have requested. They stay queued while it is off.</summary>
 internal sealed class ConverterService : IService
 {
     public string Name => RunnerProtocol.Converter;

@@ -11,14 +11,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// What the drains of filesystems and of groups have in common: passes over a filesystem until it has nothing, and the
-/// states that its keys show meanwhile.
+/// The base class of filesystem and group drains. It makes passes over a filesystem until it is empty, and records the
+/// drain state in the filesystem's configuration.
 /// </summary>
 internal abstract class DrainService : IService
 {
     /// <summary>
-    /// Intervals for which the index must be empty if the disk still counts files: a file that is renamed has no row
-    /// for a moment.
+    /// The number of intervals for which the index must stay empty if the disk still reports files. A file that is
+    /// being renamed briefly has no index row.
     /// </summary>
     private const int QuietIntervals = 6;
 
@@ -76,12 +76,12 @@ internal abstract class DrainService : IService
         return revision;
     }
 
-    /// <summary>The filesystems that are to be emptied.</summary>
+    /// <summary>Returns the filesystems to be emptied.</summary>
     protected abstract IEnumerable<ViewState.Heard> Members(ServiceFacts facts);
 
     protected abstract Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts);
 
-    /// <summary>How often files that have failed are tried again, and after what time.</summary>
+    /// <summary>Returns how many times failed files are retried, and the delay between attempts.</summary>
     protected abstract (int Count, TimeSpan After) Retries(string space, ServiceFacts facts);
 
     private static Revision Begin(Revision revision, ViewState.Heard fs, ServiceFacts facts)
@@ -126,7 +126,7 @@ internal abstract class DrainService : IService
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    /// <summary>The filesystem takes no new file, and has no upload that began earlier.</summary>
+    /// <summary>Checks whether a filesystem accepts no new files and has no upload in progress.</summary>
     private static bool IsClosed(FsId fs, ServiceFacts facts)
     {
         var heard = facts.View.Reported.GetValueOrDefault(fs);
@@ -143,7 +143,7 @@ internal abstract class DrainService : IService
         if (!_progress.TryGetValue((id, drain.Started), out var progress))
             return revision;
 
-        // the member of a group takes writes until it is empty
+        // A filesystem of a draining group accepts writes until it is empty.
         if (progress.SawNothing && fs.Report.Status >= FstProtocol.ConfigStatus.ReadOnly)
             return revision.With(id, FsConfiguration.StatusKey, "groupdrain");
         if (
@@ -168,7 +168,7 @@ internal abstract class DrainService : IService
         return state == drain.State ? revision : revision.With(id, DrainStatus.StateKey, state);
     }
 
-    /// <summary>What the passes of one drain have come to under this master.</summary>
+    /// <summary>The progress of one drain under the current master.</summary>
     private sealed class Progress
     {
         /// <summary>The time of the last tick.</summary>
@@ -176,15 +176,15 @@ internal abstract class DrainService : IService
 
         public Instant Moved { get; set; }
 
-        /// <summary>The last pass has moved files.</summary>
+        /// <summary>Whether the last pass moved any files.</summary>
         public bool IsMoving { get; private set; }
 
         public bool SawNothing { get; private set; }
 
-        /// <summary>Since when passes find nothing on a filesystem that was closed before they began.</summary>
+        /// <summary>The time since which passes have found no files on a filesystem closed to writes.</summary>
         public Instant? EmptySince { get; private set; }
 
-        /// <summary>Passes in a row in which every file has failed for good.</summary>
+        /// <summary>The number of consecutive passes in which every file failed permanently.</summary>
         public int FailedPasses { get; private set; }
 
         public ulong Failed { get; private set; }

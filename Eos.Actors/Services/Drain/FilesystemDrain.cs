@@ -7,7 +7,7 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>Moves the copies of filesystems with the status `drain` or `draindead` to others of their groups.</summary>
+/// <summary>Moves copies off <c>drain</c> and <c>draindead</c> filesystems, within their groups.</summary>
 internal sealed class FilesystemDrain : DrainService
 {
     public override string Name => "drain";
@@ -16,7 +16,7 @@ internal sealed class FilesystemDrain : DrainService
 
     public override int Width(ServiceFacts facts) => facts.Number("drain.max-thread-pool-size");
 
-    /// <summary>A disk that has had an error for its `graceperiod` is drained without a command.</summary>
+    /// <summary>Also starts draining each disk that has had an error for its whole <c>graceperiod</c>.</summary>
     public override Revision Revise(ServiceFacts facts)
     {
         var broken =

@@ -24,7 +24,7 @@ internal sealed class GroupDrain : DrainService
     public override int Width(ServiceFacts facts) =>
         (int)facts.SpacesWith(Switch).Sum(space => facts.Number(space, "groupdrainer.ntx"));
 
-    /// <summary>A group is done when all its filesystems are.</summary>
+    /// <summary>Also marks a group as drained or failed once the drains of all its filesystems have ended.</summary>
     public override Revision Revise(ServiceFacts facts)
     {
         _targets.Clear();
@@ -51,7 +51,7 @@ internal sealed class GroupDrain : DrainService
         return revision;
     }
 
-    /// <summary>One that an administrator drains by itself is left to that drain.</summary>
+    /// <summary>Returns the filesystems of draining groups, except empty ones and those drained individually.</summary>
     protected override IEnumerable<ViewState.Heard> Members(ServiceFacts facts) =>
         InDrainingGroups(facts)
             .Where(fs =>
@@ -87,7 +87,7 @@ internal sealed class GroupDrain : DrainService
         where facts.View.Configuration.IsOn(fs.Report.Identity.Space, Switch)
         select fs;
 
-    /// <summary>The groups that are emptier than the mean by the threshold; empty: any.</summary>
+    /// <summary>Returns the groups that are emptier than the mean by the threshold. Empty allows any group.</summary>
     private static ImmutableHashSet<string> TargetsIn(string space, ServiceFacts facts)
     {
         var threshold = facts.Number(space, "groupdrainer.threshold") / 100;

@@ -7,15 +7,15 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>Counts all files by layout, age, size and owner. It has no jobs; `eos inspector` reads its pass.</summary>
+/// <summary>Counts all files by layout, age, size and owner for <c>eos inspector</c>. It runs no jobs.</summary>
 internal sealed class InspectorService : IService
 {
-    /// <summary>Sums that fit into one row of the group. Further owners are counted together.</summary>
+    /// <summary>The max number of counters that fit in one stored row. Further owners are counted together.</summary>
     private const int MaxSums = 12_000;
 
     private const long Day = 86_400;
 
-    /// <summary>Seconds; the last stands for a time that is not known.</summary>
+    /// <summary>The lower bounds of the age bins, in seconds. The last bin also holds unknown times.</summary>
     private static readonly long[] Ages =
     [
         0,
@@ -30,7 +30,7 @@ internal sealed class InspectorService : IService
         100 * 365 * Day,
     ];
 
-    /// <summary>Upper bounds, as powers of two.</summary>
+    /// <summary>The upper bounds of the size bins, as exponents of two.</summary>
     private static readonly int[] Sizes = [12, 20, 24, 26, 27, 28, 30, 32, 34, 37, 39, 40];
 
     public string Name => InspectorVerbs.Service;

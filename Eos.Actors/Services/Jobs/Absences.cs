@@ -9,12 +9,12 @@ using Eos.Views;
 namespace Eos.Services;
 
 /// <summary>
-/// Which filesystems there are, and since when each is away. It is stored, so that a new master does not begin the
-/// grace time again, and knows of a filesystem that has never reported to it.
+/// Tracks all filesystems and since when each has been offline. The data is stored, so that a new master does not
+/// restart the grace period, and includes filesystems that have never reported to that master.
 /// </summary>
 internal sealed class Absences(IEnumerable<KvRow> rows, Action<byte[], byte[]> store)
 {
-    /// <summary>The epoch: it serves.</summary>
+    /// <summary>The time at which each filesystem went offline, or the epoch if it is online.</summary>
     private readonly Dictionary<FsId, Instant> _since = rows.ToDictionary(
         row => NamespaceIndex.FsOf(row.Key.Span),
         row => new Instant(BinaryPrimitives.ReadInt64BigEndian(row.Value.Span))
@@ -23,8 +23,8 @@ internal sealed class Absences(IEnumerable<KvRow> rows, Action<byte[], byte[]> s
     private ImmutableDictionary<FsId, Instant> _away = [];
     private (ViewConfiguration, int)? _roll;
 
-    /// <summary>Takes what a view says. It looks at all filesystems only when one has come or gone.</summary>
-    /// <returns>The filesystems that do not serve, and since when.</returns>
+    /// <summary>Updates the times from a view. Checks all filesystems only after one was added or removed.</summary>
+    /// <returns>The offline filesystems, and since when each has been offline.</returns>
     public ImmutableDictionary<FsId, Instant> Update(Places places)
     {
         var suspects =

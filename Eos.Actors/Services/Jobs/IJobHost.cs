@@ -7,30 +7,30 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>What the run of a service needs of the runner. All callbacks come in the runner's own turns.</summary>
+/// <summary>The job runner's interface to a running service. All callbacks run in the runner's actor context.</summary>
 internal interface IJobHost
 {
     ServiceFacts Facts { get; }
 
     Instant Now { get; }
 
-    /// <summary>Files that have a job of any service.</summary>
+    /// <summary>The files that have a running job of any service.</summary>
     HashSet<FileId> Claims { get; }
 
-    /// <summary>Has this node's gateway run an operation. It is answered once, also if it is abandoned.</summary>
-    /// <param name="command">Its name in the statistics; empty: it is not counted.</param>
+    /// <summary>Runs an operation on this node's gateway. Calls back once, even if it is abandoned.</summary>
+    /// <param name="command">The operation's name in the statistics, or empty to leave it uncounted.</param>
     OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered);
 
     void Abandon(OpId op);
 
     void After(TimeSpan pause, Action act);
 
-    /// <summary>Sets a row soon, or deletes it (null). Rows are stored in the order of the calls.</summary>
+    /// <summary>Queues the write of a row, or its deletion for a null value. Rows are stored in call order.</summary>
     void Store(string index, byte[] key, byte[]? value);
 
     void StoreStatus(ServiceStatus status);
 
-    /// <summary>Stores what a job has found of a file, in place of what was known when it was planned.</summary>
+    /// <summary>Stores a job's findings for a file, replacing those known when the job was planned.</summary>
     void Record(SourceItem item, ImmutableArray<Finding> findings);
 
     void Revise(Func<InstanceState, Revision> revise);

@@ -6,39 +6,39 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// Work that runs by itself on the master. A service says where its files come from and plans a job for a file. The
-/// runner has cursors, limits, claims, retries and the status.
+/// A background service on the master. A service lists its sources of files and plans a job for each file. The runner
+/// manages cursors, limits, claims, retries and the status.
 /// </summary>
 internal interface IService
 {
     string Name { get; }
 
     /// <summary>
-    /// A file whose job has failed is left alone for a time that grows, or until filesystems come or go.
+    /// Whether a file whose job failed is skipped for a growing delay, or until filesystems go online or offline.
     /// </summary>
     bool BacksOff => false;
 
-    /// <summary>Jobs of small files start together, and count as one: see <see cref="JobBatch"/>.</summary>
+    /// <summary>Whether jobs for small files start together and count as one; see <see cref="JobBatch"/>.</summary>
     bool TakesBatches => false;
 
     bool IsOn(ServiceFacts facts);
 
-    /// <summary>Whether the service deletes what the pause protects. Then it runs no job.</summary>
+    /// <summary>Checks whether the service deletes data that the pause protects, and so must run no jobs.</summary>
     bool WaitsFor(DeletionPause pause) => false;
 
-    /// <summary>Jobs at a time.</summary>
+    /// <summary>Returns the max number of concurrent jobs.</summary>
     int Width(ServiceFacts facts);
 
-    /// <summary>The most urgent first. Asked at each tick; a source keeps its pass by its name.</summary>
+    /// <summary>Returns the sources, most urgent first. Called at each tick; passes are matched by name.</summary>
     IEnumerable<Source> Sources(ServiceFacts facts);
 
-    /// <summary>What the service has to change in the configuration now. Asked at each tick.</summary>
+    /// <summary>Returns the configuration changes that the service needs now. Called at each tick.</summary>
     Revision Revise(ServiceFacts facts) => Revision.None;
 }
 
-/// <summary>Files that a service goes through, again and again.</summary>
-/// <param name="Interval">From the end of one pass to the next.</param>
-/// <param name="Plan">The job for an item, or null. It may count what it sees.</param>
+/// <summary>A set of files that a service processes in repeated passes.</summary>
+/// <param name="Interval">The time from the end of one pass to the start of the next.</param>
+/// <param name="Plan">Returns the job for an item, or null. It may also update the pass's counters.</param>
 internal sealed record Source(
     string Name,
     FileSource Files,
@@ -46,47 +46,47 @@ internal sealed record Source(
     Func<SourceItem, ServiceFacts, Tally, Job?> Plan
 )
 {
-    /// <summary>Jobs of this source at a time.</summary>
+    /// <summary>The max number of concurrent jobs from this source.</summary>
     public int Width { get; init; } = int.MaxValue;
 
-    /// <summary>About how many items a pass has; 0: as many as the last one has left.</summary>
+    /// <summary>The estimated number of items in a pass, or 0 to use the number left by the last pass.</summary>
     public ulong Size { get; init; }
 
-    /// <summary>The interval after a pass without any item, if that is longer.</summary>
+    /// <summary>The interval after a pass without items, if longer than the normal interval.</summary>
     public TimeSpan QuietInterval { get; init; }
 
-    /// <summary>The interval after a pass with so many items, if that is shorter.</summary>
+    /// <summary>Returns the interval for the last pass's item count. Used if shorter than the normal one.</summary>
     public Func<ulong, TimeSpan>? ShorterInterval { get; init; }
 
-    /// <summary>Passes are rare: the end and the counts of the last one are stored.</summary>
+    /// <summary>Whether the end time and counts of the last pass are stored, for sources with rare passes.</summary>
     public bool IsRemembered { get; init; }
 
-    /// <summary>The very first pass waits for an interval too.</summary>
+    /// <summary>Whether the first pass also waits for one interval.</summary>
     public bool StartsLate { get; init; }
 
-    /// <summary>Its jobs go on when the service names the source no more.</summary>
+    /// <summary>Whether running jobs continue after the service stops listing this source.</summary>
     public bool LetsJobsFinish { get; init; }
 
-    /// <summary>Is told what came of a pass. It is that of the source as it was when the pass began.</summary>
+    /// <summary>Receives the result of a pass. The callback that was set when the pass began is used.</summary>
     public Action<PassReport>? Ended { get; init; }
 }
 
-/// <summary>One piece of work. No two jobs have the same file at a time, whatever their services.</summary>
-/// <param name="Text">What it does, for people.</param>
+/// <summary>A unit of work on a file. No two jobs run on the same file at a time, even across services.</summary>
+/// <param name="Text">A description of the job, for display.</param>
 internal sealed record Job(string Text, Func<JobStart, Operation> Start)
 {
-    /// <summary>Limits that it shares with other jobs of its service, such as those of one node.</summary>
+    /// <summary>The concurrency limits, such as a node's, that the job shares with others of its service.</summary>
     public ImmutableArray<(string Name, int Max)> Lanes { get; init; } = [];
 
-    /// <summary>Is told the answer of the operation, once; `Unknown` if it never starts.</summary>
+    /// <summary>Called once with the operation's response, or with <c>Unknown</c> if the job never starts.</summary>
     public Action<IFinal>? Ended { get; init; }
 }
 
-/// <summary>What came of a pass.</summary>
-/// <param name="Deferred">Files that were in use, or whose jobs failed for a reason that may pass.</param>
+/// <summary>The result of a pass.</summary>
+/// <param name="Deferred">The number of files that were in use or whose jobs had a transient failure.</param>
 internal readonly record struct PassReport(ulong Seen, ulong Done, ulong Failed, ulong Deferred);
 
-/// <summary>Sums by name, which a pass makes.</summary>
+/// <summary>The named counters that a pass accumulates.</summary>
 internal sealed class Tally(Dictionary<string, long> counts)
 {
     public Dictionary<string, long> Counts => counts;

@@ -4,21 +4,21 @@ using Eos.Operations;
 namespace Eos.Services;
 
 /// <summary>
-/// Jobs that count as one against the limits of their service: one of a large file, or several of small files. Those
-/// start together, so their steps share commits and syncs. Each has its own claim, checks and result.
+/// Jobs that count as one against their service's limits: one for a large file, or several for small files. The jobs
+/// start together, so they share commits and syncs. Each has its own claim, checks and result.
 /// </summary>
-/// <param name="lanes">Those of all its jobs.</param>
+/// <param name="lanes">The shared limits, which are the same for all jobs in the batch.</param>
 internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
 {
-    /// <summary>So many small files take the room of a large one at a filesystem too.</summary>
+    /// <summary>The max number of jobs in a batch. Filesystems also count this many small files as one.</summary>
     public const int MaxJobs = 16;
 
-    /// <summary>No batch begins beside so many jobs, unless the service is wider: the master runs them all.</summary>
+    /// <summary>No batch starts above this job count unless the service allows it: the master runs all jobs.</summary>
     public const int MaxPerService = 256;
 
     public ImmutableArray<(string Name, int Most)> Lanes => lanes;
 
-    /// <summary>Jobs that have not ended.</summary>
+    /// <summary>The number of jobs that have not ended.</summary>
     public int Running { get; set; }
 
     public static bool IsSmall(SourceItem item) =>

@@ -16,10 +16,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>What the runner is given by its node.</summary>
-/// <param name="Services">Makes them again for each master.</param>
+/// <summary>The dependencies of the job runner.</summary>
+/// <param name="Services">Creates new service instances for each master.</param>
 /// <param name="Started">
-/// When the node started: until it has learned, a filesystem that it has not heard is not away.
+/// The node's start time. During the learning period, a filesystem that has not reported is not offline.
 /// </param>
 internal sealed record RunnerParts(
     ServiceParts Node,
@@ -30,12 +30,12 @@ internal sealed record RunnerParts(
 );
 
 /// <summary>
-/// Runs all services where the master is. Their jobs are operations of this node's gateway; the bytes go from server to
-/// server. Queues, cursors and counts are rows in the group, so the next master goes on where this one stops.
+/// Runs all background services on the master. Jobs are operations of this node's gateway; file data moves directly
+/// between data servers. Queues, cursors and counts are in the metadata store, so the next master can resume.
 /// </summary>
 internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 {
-    /// <summary>Damage that filesystems report again and again is stored once.</summary>
+    /// <summary>The max number of damage reports remembered, so that repeated ones are stored only once.</summary>
     private const int MaxReported = 100_000;
 
     private readonly RunnerParts _parts;
@@ -72,7 +72,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         });
         Receive<InstanceProtocol.IReply>(_ => { });
         Receive<Tick>(_ => HandleTick());
-        Receive<ServiceStatus>(ofOther => // of a service that has its queue elsewhere
+        Receive<ServiceStatus>(ofOther => // Sent by a service that manages its own queue.
         {
             if (_absences is not null && _parts.Node.Holds())
                 StoreStatus(ofOther);
@@ -93,7 +93,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     public HashSet<FileId> Claims { get; } = [];
 
-    /// <summary>It stops when the group refuses its writes, and starts again from what is stored.</summary>
+    /// <summary>Supervises the runner, which restarts from stored state when its writes are rejected.</summary>
     public static Props Props(RunnerParts parts, ulong token) =>
         BackoffSupervisor.Props(
             Backoff
@@ -199,7 +199,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         Refresh();
     }
 
-    /// <summary>Pauses between passes and retries are times of the wall clock. After a jump they start again.</summary>
+    /// <summary>Restarts the runner after a clock jump, since intervals and retries use wall-clock time.</summary>
     private void HandleTick()
     {
         var bootTime = ClockReading.At(Now).BootTime;
@@ -250,7 +250,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         };
     }
 
-    /// <summary>What a filesystem could not repair by itself becomes a finding.</summary>
+    /// <summary>Records the damage that filesystems could not repair themselves as findings.</summary>
     private void TakeReportedDamage(ViewState view)
     {
         var reported = new HashSet<(FileId, FsId)>();
@@ -286,7 +286,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
             run.Wake(files);
     }
 
-    /// <summary>Before the rows are read it is not answered, and comes again.</summary>
+    /// <summary>Changes a job queue. Until the rows are loaded, requests are ignored and senders retry.</summary>
     private void ChangeJobs(RunnerProtocol.ChangeJobs change)
     {
         if (_runs.FirstOrDefault(known => known.Name == change.Service) is not { } run)

@@ -3,10 +3,10 @@ using Eos.Operations;
 
 namespace Eos.Services;
 
-/// <summary>How far a service has come with one source. Mutable; belongs to one <see cref="ServiceRun"/>.</summary>
+/// <summary>Tracks a service's progress through one source. Mutable; owned by one <see cref="ServiceRun"/>.</summary>
 internal sealed class Pass
 {
-    /// <summary>A pass that achieves nothing takes at most a tenth of the time.</summary>
+    /// <summary>The pause after a pass that completes no job, as a multiple of that pass's duration.</summary>
     private const int RestFactor = 10;
 
     private Instant _begun;
@@ -36,32 +36,32 @@ internal sealed class Pass
         Begin(now);
         Cursor = stored.Cursor;
         Tally = new Tally(stored.Counts);
-        Report = new PassReport(stored.Seen, 0, 0, Deferred: 1); // what the jobs of the last master came to is unknown
+        Report = new PassReport(stored.Seen, 0, 0, Deferred: 1); // The last master's job results are unknown.
     }
 
-    /// <summary>As the service has named it last.</summary>
+    /// <summary>The source as the service last listed it.</summary>
     public Source Source { get; set; }
 
-    /// <summary>The source as it was when the pass began; null: none is under way.</summary>
+    /// <summary>The source as it was when the current pass began, or null if no pass is running.</summary>
     public Source? Begun { get; private set; }
 
-    /// <summary>Where the next page begins; null: all are read.</summary>
+    /// <summary>The start of the next page, or null if all pages have been read.</summary>
     public byte[]? Cursor { get; set; }
 
     public bool IsReading { get; set; }
 
-    /// <summary>It has a row in the group.</summary>
+    /// <summary>Whether the pass has a row in the metadata store.</summary>
     public bool IsStored { get; set; }
 
     public Instant StoredAt { get; set; }
 
-    /// <summary>Items of the page that have no plan yet.</summary>
+    /// <summary>The items of the current page that have not been planned yet.</summary>
     public Queue<SourceItem> Waiting { get; } = new();
 
-    /// <summary>A job that waits for room.</summary>
+    /// <summary>A planned job that is waiting for a free slot.</summary>
     public (SourceItem Item, Job Job)? Held { get; set; }
 
-    /// <summary>Batches of jobs.</summary>
+    /// <summary>The number of running job batches.</summary>
     public int Running { get; set; }
 
     public PassReport Report { get; set; }
@@ -70,7 +70,7 @@ internal sealed class Pass
 
     public Dictionary<string, long> LastCounts { get; private set; } = [];
 
-    /// <summary>Those of the last pass; before one has ended, what the first has counted so far.</summary>
+    /// <summary>The counts of the last completed pass or, until there is one, of the first pass so far.</summary>
     public Dictionary<string, long> Counts => _ended is null ? Tally.Counts : LastCounts;
 
     public bool IsUnderWay => Begun is not null;
@@ -78,7 +78,7 @@ internal sealed class Pass
     public bool IsFinished =>
         IsUnderWay && Cursor is null && !IsReading && Waiting.Count == 0 && Held is null && Running == 0;
 
-    /// <summary>Items that are still to be looked at, as far as that is known.</summary>
+    /// <summary>The estimated number of items that remain to be processed.</summary>
     public ulong Queued =>
         Math.Max(
             Source.Files is FileSource.Walk ? 0 : (ulong)Waiting.Count,
@@ -104,7 +104,7 @@ internal sealed class Pass
         return !IsUnderWay && (_isWoken || _ended is not { } ended || (now - ended).Duration() >= pause);
     }
 
-    /// <summary>The source has so many new items: the next pass waits for no interval.</summary>
+    /// <summary>Signals that the source has new items, so that the next pass starts without waiting.</summary>
     public void Wake(ulong items = 0)
     {
         _isWoken = true;
@@ -112,7 +112,7 @@ internal sealed class Pass
     }
 
     /// <summary>
-    /// The next pass waits only for its interval. One that is under way may be slow because it waits for a lost node.
+    /// Cancels the back-off before the next pass, since a running pass may be slow only because a node is offline.
     /// </summary>
     public void EndRest() => _mayRest = false;
 

@@ -20,7 +20,7 @@ internal sealed record ServiceFacts(
 
     public Instant Now => Places.Now;
 
-    /// <summary>Since when each of the absent filesystems is away.</summary>
+    /// <summary>The time since which each absent filesystem has been offline.</summary>
     public ImmutableDictionary<FsId, Instant> AwaySince { get; init; } = ImmutableDictionary<FsId, Instant>.Empty;
 
     public DeletionPause DeletionPause { get; init; } = DeletionPause.None;
@@ -29,12 +29,12 @@ internal sealed record ServiceFacts(
 
     public int Number(string key) => (int)(ServiceKeys.Number(Instance, key) ?? 0);
 
-    /// <summary>The spaces that have this switch on.</summary>
+    /// <summary>Returns the spaces in which a setting is on.</summary>
     public IEnumerable<string> SpacesWith(string key) =>
         View.Configuration.Spaces.Keys.Where(space => View.Configuration.IsOn(space, key));
 
     public double Number(string space, string key) => SpaceKeys.NumberOf(View.Configuration, space, key);
 
-    /// <summary>Replicas and stripes that a filesystem has last reported.</summary>
+    /// <summary>Returns the number of replicas and stripes that a filesystem last reported.</summary>
     public ulong FilesOn(FsId fs) => View.Filesystems.GetValueOrDefault(fs)?.Report.Usage.Replicas ?? 0;
 }

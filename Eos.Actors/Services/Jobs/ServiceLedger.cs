@@ -4,14 +4,14 @@ using Eos.Operations;
 
 namespace Eos.Services;
 
-/// <summary>The counts, rates and last failures of one service.</summary>
-/// <param name="stored">As the last master has left them.</param>
+/// <summary>Tracks the counts, rates and recent failures of one service.</summary>
+/// <param name="stored">The status that the previous master stored.</param>
 internal sealed class ServiceLedger(ServiceStatus stored)
 {
     private const int MaxFailures = 20;
     private const int LongestReason = 400;
 
-    /// <summary>Files that are left alone. Others are simply tried at each pass.</summary>
+    /// <summary>The max number of files in back-off. Further files are retried on every pass.</summary>
     private const int MaxResting = 100_000;
 
     private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(10);
@@ -32,7 +32,7 @@ internal sealed class ServiceLedger(ServiceStatus stored)
         _status = _status with { Done = _status.Done + 1, Bytes = _status.Bytes + bytes, Failures = Without(file) };
     }
 
-    /// <param name="isFinal">Else the job will be tried again, and does not count as failed.</param>
+    /// <param name="isFinal">False if the job will be retried, and so does not count as failed.</param>
     public void NoteFailure(FileId file, string source, Refusal why, bool isFinal, Instant now)
     {
         var note = new JobNote(
@@ -49,7 +49,7 @@ internal sealed class ServiceLedger(ServiceStatus stored)
         };
     }
 
-    /// <summary>Leaves a file alone for twice as long as the last time.</summary>
+    /// <summary>Backs off from a file, for twice as long as the previous time.</summary>
     public void Rest(FileId file, TimeSpan first, Instant now)
     {
         var isKnown = _resting.TryGetValue(file, out var last);
@@ -64,7 +64,7 @@ internal sealed class ServiceLedger(ServiceStatus stored)
 
     public void EndRests() => _resting.Clear();
 
-    /// <summary>The status with the rates of the last seconds. Without work they are 0.</summary>
+    /// <summary>Returns the status with the rates of the last few seconds, which are 0 when idle.</summary>
     public ServiceStatus Read(bool isRunning, Instant now)
     {
         if (!isRunning)

@@ -7,10 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// One service while this node is master: reads its sources page by page, and starts its jobs within the limits.
-/// Mutable; belongs to the runner.
+/// Runs one service while this node is master: reads its sources page by page, and starts its jobs within the limits.
+/// Mutable; owned by the runner.
 /// </summary>
-/// <param name="storedPasses">By the names of their sources, as the last master has left them.</param>
+/// <param name="storedPasses">The passes that the previous master stored, by source name.</param>
 internal sealed class ServiceRun(
     IService service,
     IJobHost host,
@@ -18,12 +18,12 @@ internal sealed class ServiceRun(
     Dictionary<string, PassRecord> storedPasses
 )
 {
-    /// <summary>Each pass that is under way holds a page in memory.</summary>
+    /// <summary>The max number of concurrent passes. Each one holds a page in memory.</summary>
     private const int MaxPasses = 64;
 
     private const int MaxShown = 20;
 
-    /// <summary>A queued job that fails for a reason that may pass is given up after so many tries.</summary>
+    /// <summary>The max number of retries of a queued job after transient failures.</summary>
     private const int MaxTries = 100;
 
     private readonly ServiceLedger _ledger = new(stored);
@@ -62,7 +62,7 @@ internal sealed class ServiceRun(
         }
     }
 
-    /// <summary>Takes the sources as they are now, and begins the passes that are due.</summary>
+    /// <summary>Updates the list of sources, and starts the passes that are due.</summary>
     public void Refresh()
     {
         var facts = host.Facts;
@@ -79,7 +79,7 @@ internal sealed class ServiceRun(
             _passes[source.Name] = pass;
         }
 
-        // a job that waits for its lane may be the one that has spent its source
+        // Keep a pass with a waiting job: planning that job may be the reason why its source is no longer listed.
         foreach (
             var pass in before.Values.Where(pass => _isOn && pass is { Held: not null, Source.LetsJobsFinish: true })
         )
@@ -94,14 +94,14 @@ internal sealed class ServiceRun(
         Pump();
     }
 
-    /// <summary>Sources of that kind have new items.</summary>
+    /// <summary>Signals that the sources of the given kind have new items.</summary>
     public void Wake(FileSource files, ulong items = 0)
     {
         foreach (var pass in _passes.Values.Where(pass => pass.Source.Files == files))
             pass.Wake(items);
     }
 
-    /// <summary>Filesystems have come or gone: what has failed may work now.</summary>
+    /// <summary>Clears all back-offs, since failed jobs may succeed after filesystems go online or offline.</summary>
     public void EndRests()
     {
         _ledger.EndRests();
@@ -109,14 +109,14 @@ internal sealed class ServiceRun(
             pass.EndRest();
     }
 
-    /// <summary>Gives up the running jobs. The next pass has their files again.</summary>
+    /// <summary>Abandons the running jobs. The next pass picks up their files again.</summary>
     public void Release()
     {
         Abandon(_ => true);
         EndRests();
     }
 
-    /// <summary>Jobs were taken out of the queue: none of them starts, and those that run are given up.</summary>
+    /// <summary>Cancels jobs that were removed from the queue, whether they are waiting or running.</summary>
     public void Withdraw(IEnumerable<StoredJob> jobs)
     {
         var withdrawn = jobs.Select(job => (job.File, job.Slot)).ToHashSet();
@@ -201,7 +201,7 @@ internal sealed class ServiceRun(
             {
                 if (answer is not SourcePage page)
                     host.After(host.Facts.Settings.Tick, () => TakePage(pass, [], cursor));
-                else if (files is FileSource.Walk or FileSource.Unfinished) // a walk leaves half of the time to others
+                else if (files is FileSource.Walk or FileSource.Unfinished) // Limit a walk to half of the time.
                     host.After(host.Now - began, () => TakePage(pass, page.Items, page.Next));
                 else
                     TakePage(pass, page.Items, page.Next);
@@ -271,7 +271,7 @@ internal sealed class ServiceRun(
 
     private bool HasLanesFor(Job job) => job.Lanes.All(lane => _lanes.GetValueOrDefault(lane.Name) < lane.Max);
 
-    /// <summary>A batch begins or ends.</summary>
+    /// <summary>Updates the concurrency counters when a batch starts or ends.</summary>
     private void Count(Pass pass, JobBatch batch, int change)
     {
         _batches += change;
@@ -345,7 +345,7 @@ internal sealed class ServiceRun(
         if (item.Job is not { } queued)
             return;
 
-        // who waits for the job finds its failure as soon as its row is gone
+        // Store the status first, so that a caller that waits for the job sees its failure once its row is gone.
         if (failures != _ledger.Failures)
             host.StoreStatus(Status);
         var again = mayPass ? StoredJob.Codec.Encode(queued with { Tries = queued.Tries + 1 }) : null;

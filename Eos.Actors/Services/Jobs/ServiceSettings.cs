@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>Settings of the services: `eos.services` in eos.reference.conf.</summary>
+/// <summary>The background service settings: <c>eos.services</c> in eos.reference.conf.</summary>
 internal sealed record ServiceSettings(
     TimeSpan Tick,
     TimeSpan Interval,
@@ -12,7 +12,7 @@ internal sealed record ServiceSettings(
     TimeSpan OrderLease
 )
 {
-    /// <summary>The name of the instance, as in `/eos/dev`.</summary>
+    /// <summary>The instance name, such as <c>dev</c> in <c>/eos/dev</c>.</summary>
     public string Instance { get; init; } = "";
 
     public ClockLimits Clocks { get; init; }

@@ -8,14 +8,14 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// Writes the rows of services to the group, under the master's token: a master that has lost its role writes nothing.
-/// Changes that come while one write is under way go together in the next. Belongs to the runner.
+/// Stores the job runner's service state in the metadata store. Writes are fenced, so a former master can't write.
+/// Changes made during a write are batched into the next write.
 /// </summary>
-/// <param name="client">Null: the instance keeps no rows, and nothing is stored.</param>
-/// <param name="inTurn">Runs an action in a turn of the runner.</param>
+/// <param name="client">Null if the instance has no indexes; nothing is stored then.</param>
+/// <param name="inTurn">Runs an action inside the job runner actor.</param>
 internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action> inTurn)
 {
-    /// <summary>The journal has no events. It owns the rows.</summary>
+    /// <summary>The journal that owns the service rows. It has no events.</summary>
     private const string Journal = "services";
 
     private const int MaxConcurrent = 1000;
@@ -24,10 +24,10 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
     private readonly Queue<(IndexOp? Change, Action? Stored)> _waiting = new();
     private bool _isWriting;
 
-    /// <summary>The group has refused a write: this master is over, or must claim the rows again.</summary>
+    /// <summary>Raised when a write is rejected: this node is no longer master, or must reclaim the journal.</summary>
     public event Action<string>? Refused;
 
-    /// <summary>Makes this master the only writer, then reads the rows of these indexes.</summary>
+    /// <summary>Makes this master the only writer, then reads all rows of the given indexes.</summary>
     public async Task<ILookup<string, KvRow>> OpenAsync(params string[] indexes)
     {
         List<(string Index, KvRow Row)> rows = [];
@@ -55,11 +55,11 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
         return rows.ToLookup(row => row.Index, row => row.Row);
     }
 
-    /// <param name="value">Null: the row is deleted.</param>
+    /// <summary>Sets a row, or deletes it if <c>value</c> is null.</summary>
     public void Set(string index, byte[] key, byte[]? value) =>
         Add(new IndexOp(index, key, value is null ? IndexChange.Delete : IndexChange.Set, value, 0), null);
 
-    /// <summary>Acts when all that was set before is stored.</summary>
+    /// <summary>Runs the action once all earlier changes are stored.</summary>
     public void WhenStored(Action act) => Add(null, act);
 
     private void Add(IndexOp? change, Action? stored)

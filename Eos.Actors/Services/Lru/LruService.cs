@@ -8,12 +8,12 @@ using Eos.Scheduling;
 namespace Eos.Services;
 
 /// <summary>
-/// Removes and converts files, and removes empty directories, by the `sys.lru.*` attributes of directories.
-/// Also follows the lifecycles of buckets.
+/// Removes and converts files and removes empty directories according to the <c>sys.lru.*</c> directory attributes.
+/// Also applies bucket lifecycle rules.
 /// </summary>
 internal sealed class LruService : IService
 {
-    /// <summary>Names of a path that is never removed: `/eos/INSTANCE`.</summary>
+    /// <summary>Directories down to this depth (<c>/eos/INSTANCE</c>) are never removed.</summary>
     private const int TopDepth = 2;
 
     private (WalkedDirectory? Directory, LruPolicy? Policy) _last;

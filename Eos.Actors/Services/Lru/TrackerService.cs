@@ -4,7 +4,7 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>Removes what unfinished uploads have left under hidden names.</summary>
+/// <summary>Removes the hidden files that unfinished uploads leave behind.</summary>
 internal sealed class TrackerService : IService
 {
     public string Name => "tracker";

@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>Empties the recycle bin of what is too old, at the intervals of `recycle config`.</summary>
-/// <param name="interval">How often it looks whether one of them has passed.</param>
+/// <summary>Purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>.</summary>
+/// <param name="interval">How often to check whether a purge is due.</param>
 internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
 {
     private CleaningPlan _plan = CleaningPlan.Begin;

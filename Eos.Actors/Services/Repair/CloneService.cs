@@ -2,7 +2,7 @@ using Eos.Operations;
 
 namespace Eos.Services;
 
-/// <summary>Makes the copies of `fs clone`, and sees those through that outlast `file move` or `replicate`.</summary>
+/// <summary>Makes copies for <c>fs clone</c>, and finishes slow <c>file move</c> or <c>replicate</c> copies.</summary>
 internal sealed class CloneService : IService
 {
     public string Name => RunnerProtocol.Clone;

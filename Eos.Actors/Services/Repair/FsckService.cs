@@ -8,9 +8,9 @@ using Eos.Views;
 namespace Eos.Services;
 
 /// <summary>
-/// Asks the filesystems of every file whether they have what the namespace says, and stores what differs as findings.
-/// It also lists all disks, for copies that the namespace does not name.
-/// With `repair` on it also repairs them, and wrong numbers of copies without waiting for the grace time.
+/// Compares every file's copies with the namespace and stores the differences as findings. Also lists all disks to find
+/// unregistered copies. With <c>repair</c> on, repairs the findings, and corrects wrong copy counts without waiting for
+/// the grace period.
 /// </summary>
 internal sealed class FsckService : IService
 {
@@ -64,7 +64,7 @@ internal sealed class FsckService : IService
             });
     }
 
-    /// <summary>The slot of such a job is the filesystem.</summary>
+    /// <summary>Plans the deletion of an orphan. The queued job's slot holds the fsid.</summary>
     private static Job Clean(SourceItem item)
     {
         var fs = new FsId(uint.Parse(item.Job!.Slot, CultureInfo.InvariantCulture));

@@ -5,13 +5,13 @@ using Eos.Scheduling;
 namespace Eos.Services;
 
 /// <summary>
-/// Counts the files that are not healthy, and how many failures files survive, for `eos health`. It has no jobs.
+/// Counts unhealthy files and the failures that files can survive, for <c>eos health</c>. Runs no jobs.
 /// </summary>
 internal sealed class HealthService : IService
 {
     private static readonly TimeSpan MinCensusInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>The pause between two walks grows by this for each file, so that they cost next to nothing.</summary>
+    /// <summary>The time added between two namespace walks for each file, to keep their cost negligible.</summary>
     private static readonly TimeSpan CensusIntervalPerFile = TimeSpan.FromMilliseconds(100);
 
     public string Name => HealthReport.Service;
@@ -41,7 +41,7 @@ internal sealed class HealthService : IService
         };
     }
 
-    /// <summary>Counts a file as if all its copies were good: the other sources count what is wrong now.</summary>
+    /// <summary>Counts fault tolerance as if all copies were good. Other sources count current damage.</summary>
     private static Job? CountPlacement(SourceItem item, ServiceFacts facts, Tally tally)
     {
         if (item.Entry?.File.Content is { NeedsNoPlace: false, IsIrregular: false } content)

@@ -8,12 +8,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>The last report on the health of the instance. Read from any thread.</summary>
+/// <summary>Holds the latest health report of the instance. Thread-safe.</summary>
 internal sealed class LastHealth
 {
     private HealthReport? _report;
 
-    /// <summary>Null: the group has not answered.</summary>
+    /// <summary>The report, or null if the metadata store has not responded.</summary>
     public HealthReport? Report
     {
         get => Volatile.Read(ref _report);
@@ -24,9 +24,7 @@ internal sealed class LastHealth
         Report is { } report ? string.Join(' ', report.Lines.Skip(1).DefaultIfEmpty("OK")) : "UNKNOWN";
 }
 
-/// <summary>
-/// Asks this node's gateway for the health of the instance, again and again, for `/health` and `/metrics`.
-/// </summary>
+/// <summary>Polls the local gateway for the instance's health, for <c>/health</c> and <c>/metrics</c>.</summary>
 internal sealed class HealthWatch : ReceiveActor, IWithTimers
 {
     public const string Name = "health-watch";

@@ -5,7 +5,7 @@ using Eos.Views;
 
 namespace Eos.Services;
 
-/// <summary>Disks, spaces, nodes and backups of the instance for `/metrics`, by its last report of health.</summary>
+/// <summary>Publishes disk, space, node and backup metrics from the latest health report.</summary>
 internal static class InstanceMeter
 {
     private static readonly string[] DrainStates =

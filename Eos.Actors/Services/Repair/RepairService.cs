@@ -6,12 +6,12 @@ using Eos.Scheduling;
 namespace Eos.Services;
 
 /// <summary>
-/// Makes bad and missing copies again, and puts surplus and misplaced ones right. Files nearest to loss first.
+/// Rebuilds bad and missing copies and corrects surplus and misplaced ones, starting with the files most at risk.
 /// </summary>
-/// <param name="incompleteInterval">How often files are looked for that were written with too few copies.</param>
+/// <param name="incompleteInterval">How often to search for files that were written with too few copies.</param>
 internal sealed class RepairService(TimeSpan incompleteInterval) : IService
 {
-    /// <summary>A dead filesystem without files gets none: it is looked at seldom.</summary>
+    /// <summary>The poll interval for an empty source, such as a dead filesystem, which gets no new files.</summary>
     public static readonly TimeSpan QuietInterval = TimeSpan.FromMinutes(5);
 
     public string Name => RunnerProtocol.Repair;
@@ -39,7 +39,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             new("incomplete", FileSource.Incomplete, incompleteInterval, (item, now, _) => Plan(item, now)),
             .. dead.Select(fs => OnDead(fs, isUrgent: false)),
             new("crowded", FileSource.Crowded, interval, (item, now, _) => Spread(item, now)),
-            // what a command has dropped or added stays for a while: its administrator may not be done
+            // Copies that a command dropped or added are left for a while, as the administrator may not be done.
             new("degraded", FileSource.Degraded, facts.Settings.Grace + interval, (item, now, _) => Plan(item, now))
             {
                 StartsLate = true,
@@ -64,8 +64,8 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     }
 
     /// <summary>
-    /// One walk after each new disk, which may give files a better place that had none. The name of the source has the
-    /// highest filesystem id, so that the walk is not repeated.
+    /// Schedules one walk after a disk is added, since some files may now have a better placement. The source name
+    /// includes the highest fsid, so that the walk is not repeated.
     /// </summary>
     private static IEnumerable<Source> AfterNewDisk(ServiceFacts facts)
     {
@@ -84,7 +84,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         };
     }
 
-    /// <summary>A crowded file waits without a job until a better place takes files.</summary>
+    /// <summary>Plans a job for a file with too many copies on one node, once a better location is writable.</summary>
     private static Job? Spread(SourceItem item, ServiceFacts facts) =>
         item.Entry is { File.Content: var content }
         && facts.Places.Judge(content, item.Findings) is { State: FileState.Crowded } health
@@ -92,7 +92,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             ? Plan(item, facts)
             : null;
 
-    /// <summary>Reads all copies of a file of which one was found bad, and repairs them.</summary>
+    /// <summary>Creates a job that verifies all copies of a damaged file and optionally repairs them.</summary>
     public static Job Examine(SourceItem item, bool repairs = true, bool isBestEffort = false)
     {
         var isInDoubt = item.Job is null && item.Findings.All(found => found.Fault == CopyFault.Offline);
@@ -105,7 +105,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         });
     }
 
-    /// <param name="isUrgent">Only files that can lose nothing more, or only the others. Null: all.</param>
+    /// <param name="isUrgent">Selects files with no redundancy left, the others, or (if null) all.</param>
     public static Job? Plan(SourceItem item, ServiceFacts facts, bool? isUrgent = null)
     {
         if (item.Entry is not { File.Content: var content })
@@ -119,7 +119,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         return item.Findings.IsEmpty ? new Job("repair", start => new RepairJob(item, start)) : Examine(item);
     }
 
-    /// <summary>Without a copy to read nothing can be done; `eos health` tells of such files.</summary>
+    /// <summary>Checks whether a repair can help. Unreadable files are left to <c>eos health</c>.</summary>
     private static bool NeedsWork(FileHealth health) =>
         health.State switch
         {

@@ -11,16 +11,16 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Services;
 
-/// <summary>Runs the <see cref="Scanner"/> of a filesystem while that serves. Child `scanner` of its actor.</summary>
+/// <summary>A filesystem actor's child that runs its <see cref="Scanner"/> while it is in service.</summary>
 internal sealed class ScanActor : ReceiveActor, IWithTimers
 {
-    /// <summary>With so many findings that the master has not looked at, no further ones are made.</summary>
+    /// <summary>The number of findings unhandled by the master at which scanning pauses.</summary>
     private const int MaxReported = 10_000;
 
-    /// <summary>A node that starts has other things to do.</summary>
+    /// <summary>The delay before regular scans, which leaves a starting node time for other work.</summary>
     private static readonly TimeSpan StartDelay = TimeSpan.FromMinutes(1);
 
-    /// <summary>Health waits for the check at the start, so it begins soon after the filesystem has booted.</summary>
+    /// <summary>The poll interval during boot; short because health checks wait for the startup scan.</summary>
     private static readonly TimeSpan BootPollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly CancellationTokenSource _stopped = new();
@@ -120,12 +120,12 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
 
     private async Task<bool> StepAsync(Func<string, ulong> number, int doubts)
     {
-        // disks are not looked at in the actor's turn
+        // Yield, so that disk I/O does not block the actor.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         return await _scanner.StepAsync(number, doubts, _stopped.Token);
     }
 
-    /// <summary>The filesystem's own keys, else those of its space, else the defaults.</summary>
+    /// <summary>Returns a lookup of settings that tries the filesystem, then its space, then the defaults.</summary>
     private Func<string, ulong> KeysOf(InstanceState instance)
     {
         var own = ConfiguredFilesystems.Find(instance, _parts.Identity.Id);
@@ -143,9 +143,9 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
     private sealed record StartChecked;
 }
 
-/// <param name="Gate">Of the filesystem whose actor is given.</param>
-/// <param name="Instance">Tells the configuration.</param>
-/// <param name="Tick">The time between two looks whether a pass is due.</param>
+/// <param name="Gate">Returns the gate for a filesystem actor.</param>
+/// <param name="Instance">Publishes the configuration.</param>
+/// <param name="Tick">How often to check whether a pass is due.</param>
 internal sealed record ScanParts(
     FstProtocol.FsIdentity Identity,
     Func<IActorRef, IFilesystemGate> Gate,

@@ -8,17 +8,17 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Services;
 
-/// <summary>What a scanner asks of the namespace. Failures are <see cref="EosException"/>.</summary>
+/// <summary>The namespace queries that a scanner needs. Failures throw <see cref="EosException"/>.</summary>
 internal interface IScanNames
 {
-    /// <summary>The next files that the index has on the filesystem, in order.</summary>
+    /// <summary>Returns the next files that the index lists for the filesystem, in id order.</summary>
     Task<ScanPage> ListAsync(FileId after, int max);
 
-    /// <summary>Those of at most <see cref="LookupFiles.Max"/> files that the directory has.</summary>
+    /// <summary>Looks up at most <see cref="LookupFiles.Max"/> files in a directory. Omits missing ones.</summary>
     Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files);
 }
 
-/// <param name="HasMore">The index had further files when these were read.</param>
+/// <param name="HasMore">Whether the index had more files when the page was read.</param>
 internal sealed record ScanPage(ImmutableArray<(FileId File, DirectoryId Directory)> Rows, bool HasMore);
 
 internal sealed class ScanNames(IndexReader rows, IActorRef directories, FsId fs) : IScanNames

@@ -4,31 +4,31 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>What a pass over a filesystem looks at. The names are stored.</summary>
+/// <summary>The kind of check that a scan pass makes. The member names are persisted.</summary>
 internal enum ScanKind
 {
-    /// <summary>Whether all that the index has on the filesystem lies there.</summary>
+    /// <summary>Checks that every file indexed for the filesystem exists on the disk.</summary>
     Names,
 
-    /// <summary>Also whether it is its directory's version: for a disk that may have come back old.</summary>
+    /// <summary>Also compares each file's version with the namespace, for a disk that may be outdated.</summary>
     Versions,
 
-    /// <summary>All bytes of replicas, and their versions.</summary>
+    /// <summary>Verifies the contents and versions of replicas.</summary>
     Replicas,
 
-    /// <summary>The same of stripes.</summary>
+    /// <summary>Verifies the contents and versions of stripes.</summary>
     Stripes,
 }
 
-/// <param name="After">The last file that it has looked at; null: it has ended.</param>
+/// <param name="After">The last file scanned, or null if the pass has ended.</param>
 internal readonly record struct ScanPass(Instant Begun, FileId? After);
 
-/// <summary>Where the passes over one filesystem are, and which are due. Pure.</summary>
+/// <summary>The immutable progress and schedule of one filesystem's scan passes.</summary>
 internal sealed record ScanPlan(ImmutableSortedDictionary<ScanKind, ScanPass> Passes)
 {
     public static readonly ScanPlan None = new(ImmutableSortedDictionary<ScanKind, ScanPass>.Empty);
 
-    /// <summary>The key of a filesystem that has the seconds from the begin of one pass to that of the next.</summary>
+    /// <summary>Returns the filesystem setting that holds the seconds between the starts of two passes.</summary>
     public static string IntervalKey(ScanKind kind) =>
         kind switch
         {
@@ -37,7 +37,7 @@ internal sealed record ScanPlan(ImmutableSortedDictionary<ScanKind, ScanPass> Pa
             _ => "scan_ns_interval",
         };
 
-    /// <summary>Lines that are not understood count as passes that never ran.</summary>
+    /// <summary>Parses a stored plan. Malformed lines count as passes that never ran.</summary>
     public static ScanPlan Parse(string text)
     {
         var plan = None;
@@ -58,11 +58,11 @@ internal sealed record ScanPlan(ImmutableSortedDictionary<ScanKind, ScanPass> Pa
 
     public ScanPlan Begin(ScanKind kind, Instant now) => With(kind, new ScanPass(now, default(FileId)));
 
-    /// <param name="after">Null: the pass has ended.</param>
+    /// <param name="after">The last file scanned, or null to end the pass.</param>
     public ScanPlan Advance(ScanKind kind, FileId? after) => With(kind, Passes[kind] with { After = after });
 
-    /// <summary>Begins the passes whose time has come, also after the clock was set back.</summary>
-    /// <param name="interval">Zero: never.</param>
+    /// <summary>Starts the passes that are due, even if the clock was set back.</summary>
+    /// <param name="interval">Zero disables a pass.</param>
     public ScanPlan BeginDue(Instant now, Func<ScanKind, TimeSpan> interval) =>
         Enum.GetValues<ScanKind>()
             .Where(kind => kind != ScanKind.Versions && !IsRunning(kind) && interval(kind) > TimeSpan.Zero)

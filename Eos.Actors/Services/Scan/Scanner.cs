@@ -9,12 +9,12 @@ using Row = (Eos.Kernel.FileId File, Eos.Kernel.DirectoryId Directory);
 namespace Eos.Services;
 
 /// <summary>
-/// Compares one filesystem with the namespace, a page of files at a time. Its position lies on the disk, in
-/// <c>.eosscan</c>. Failures are <see cref="EosException"/> and <see cref="DiskFault"/>. Not thread-safe.
+/// Compares one filesystem with the namespace, one page of files at a time, and saves its position in <c>.eosscan</c>
+/// on the disk. Throws <see cref="EosException"/> and <see cref="DiskFault"/>. Not thread-safe.
 /// </summary>
-/// <remarks>Items of packs are read together. Those that are not plainly right are then judged as files are.</remarks>
-/// <param name="judge">Reads a replica; it is never asked to make one.</param>
-/// <param name="found">Is told of each replica or stripe that is bad.</param>
+/// <remarks>Pack items are read in bulk. Suspect items are then checked individually, like other files.</remarks>
+/// <param name="judge">Used only to verify replicas, never to restore them.</param>
+/// <param name="found">Called for each bad replica or stripe.</param>
 internal sealed class Scanner(
     IFilesystemGate gate,
     Restorer judge,
@@ -23,19 +23,19 @@ internal sealed class Scanner(
     Action<FileId, ReplicaFault> found
 )
 {
-    /// <summary>A page ends after so many bytes, so that the other passes get their turns.</summary>
+    /// <summary>The bytes read after which a page ends, so that other passes get a turn.</summary>
     private const ulong PageBytes = 1 << 30;
 
-    /// <summary>A page has so many ordinary files at most.</summary>
+    /// <summary>The max number of unpacked files per page.</summary>
     private const int PageFiles = LookupFiles.Max;
 
-    /// <summary>With items, a page of a pass that reads bytes has so many.</summary>
+    /// <summary>The max page size, including pack items, in a pass that reads contents.</summary>
     private const int PageItems = 2048;
 
-    /// <summary>A short read counts as this part of a second's bytes: it takes a seek.</summary>
+    /// <summary>The max read rate, which accounts for the seek that even a short read costs.</summary>
     private const ulong MaxReadsPerSecond = 1000;
 
-    /// <summary>The check at a start looks for so many files, without pauses.</summary>
+    /// <summary>The number of files that the startup check covers, without throttling.</summary>
     private const int MaxFilesAtStart = 4096;
 
     private static readonly TimeSpan StoreEvery = TimeSpan.FromSeconds(30);
@@ -52,8 +52,8 @@ internal sealed class Scanner(
     private string PositionFile => Path.Combine(gate.Disk.Root, ".eosscan");
 
     /// <summary>
-    /// Looks for the first files of the index. A missing one begins the comparison of all versions: the disk may have
-    /// lost files, or be an old copy.
+    /// Checks that the first indexed files exist. If one is missing, starts comparing all versions, because the disk
+    /// may have lost files or be an old copy.
     /// </summary>
     public async Task CheckAtStartAsync(CancellationToken cancel)
     {
@@ -63,9 +63,9 @@ internal sealed class Scanner(
             after = await ScanPageAsync(ScanKind.Names, last, rate: 0, cancel);
     }
 
-    /// <summary>One page of each pass that runs or is due. False: none does.</summary>
-    /// <param name="number">The value of a key of the filesystem.</param>
-    /// <param name="doubts">Grows when the disk may have come back old.</param>
+    /// <summary>Scans one page of each running or due pass. Returns false if there is none.</summary>
+    /// <param name="number">Returns the value of a filesystem setting.</param>
+    /// <param name="doubts">Incremented whenever the disk may be outdated.</param>
     public async Task<bool> StepAsync(Func<string, ulong> number, int doubts, CancellationToken cancel)
     {
         TimeSpan Interval(ScanKind kind) =>
@@ -93,7 +93,7 @@ internal sealed class Scanner(
         return running.Count > 0;
     }
 
-    /// <summary>Whatever happened while the node was down, its names are compared after each start.</summary>
+    /// <summary>Loads the plan and starts a name check, since the disk may have changed while offline.</summary>
     private ScanPlan Load()
     {
         var bytes = DiskFault.Guard(() => gate.Disk.Volume.ReadFile(PositionFile));
@@ -111,14 +111,14 @@ internal sealed class Scanner(
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            // A disk that is full or read-only is scanned all the same; a restart then repeats some files.
+            // A full or read-only disk is still scanned; a restart just repeats some files.
         }
     }
 
-    /// <returns>The last file that it has looked at; null: there are no more.</returns>
+    /// <returns>The last file scanned, or null if there are no more.</returns>
     private async Task<FileId?> ScanPageAsync(ScanKind kind, FileId after, ulong rate, CancellationToken cancel)
     {
-        // a disk of ordinary files would leave most rows of a long page
+        // Adapt the page size: on a disk of unpacked files, most rows of a long page would go unused.
         var max = Math.Clamp(2 * _lastPages.GetValueOrDefault(kind, PageItems), PageFiles, PageItems);
         var (page, hasMore) = await names.ListAsync(after, kind >= ScanKind.Replicas ? max : PageFiles);
         if (page.IsEmpty)
@@ -134,17 +134,16 @@ internal sealed class Scanner(
         bad += (await ScanFilesAsync(kind, doubtful, rate, cancel)).Bad;
         _lastPages[kind] = done.Count;
 
-        if (kind < ScanKind.Replicas) // what is found bad is not held back
+        if (kind < ScanKind.Replicas) // Bad files don't count toward the rate limit.
             await PacerOf(kind, rate).WentAsync(done.Count - bad, cancel);
         if (kind == ScanKind.Names && bad > 0 && !_plan!.IsRunning(ScanKind.Versions))
             _plan = _plan.Begin(ScanKind.Versions, clock.Now);
 
-        // To wait for an empty page would follow new files for as long as users create them.
+        // Don't wait for an empty page: the pass would never end while users create files.
         return hasMore || done.Count < page.Length ? end : null;
     }
 
-    /// <summary>Reads items in the order of their bytes, with one pause for each read.</summary>
-    /// <returns>Those that may be bad.</returns>
+    /// <summary>Reads pack items in disk order, throttling once per read. Returns the items that may be bad.</summary>
     private async Task<List<Row>> SiftItemsAsync(ScanKind kind, List<Row> rows, ulong rate, CancellationToken cancel)
     {
         var records = new Dictionary<FileId, ReplicaRecord>();
@@ -169,8 +168,8 @@ internal sealed class Scanner(
     private static bool Fits(ReplicaRecord record, FileRecord file) =>
         record.Open == file.Open && StoredBytesRules.WhyBroken(record, ContentOf(file)) is null;
 
-    /// <summary>Judges one file after the other.</summary>
-    /// <returns>The file after which the page is full, if there is one, and how many are bad.</returns>
+    /// <summary>Checks files one at a time.</summary>
+    /// <returns>The file that filled the page, if any, and the number of bad files.</returns>
     private async Task<(FileId? End, int Bad)> ScanFilesAsync(
         ScanKind kind,
         IEnumerable<Row> rows,
@@ -187,14 +186,14 @@ internal sealed class Scanner(
         {
             var file = files[row.File];
             var size = isWhole ? SizeOf(file) : 0;
-            if (size > Capability.SmallBytes) // no finding waits for a long read
+            if (size > Capability.SmallBytes) // Don't delay findings behind a long read.
                 bad += await ReportAsync(suspects);
 
             var began = Throttle.Now;
             var capability = CapabilityOf(row.Directory, file);
             if ((await judge.JudgeAsync(capability, isWhole, isWhole ? rate : 0, cancel)).Kind is { } fault)
                 suspects.Add(new Suspect(row, file, fault));
-            // the judge has waited for all but the first second's bytes
+            // The restorer has already throttled all but the first second's bytes.
             await PauseAsync(kind, began, Math.Min(size, rate), rate, cancel);
             read += size;
             if (read >= PageBytes)
@@ -203,7 +202,7 @@ internal sealed class Scanner(
         return (null, bad + await ReportAsync(suspects));
     }
 
-    /// <summary>Takes all from the list. Returns how many are bad: a file that has changed meanwhile is not.</summary>
+    /// <summary>Reports and counts the suspects that have not changed since, then clears the list.</summary>
     private async Task<int> ReportAsync(List<Suspect> suspects)
     {
         var files = await LookUpAsync(suspects.Select(suspect => suspect.Row));
@@ -215,7 +214,7 @@ internal sealed class Scanner(
         suspects.Clear();
         foreach (var (row, file, fault) in bad)
         {
-            if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // it is repaired without others
+            if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // Can be repaired locally.
                 gate.FoundBad(new ChainGrant(CapabilityOf(row.Directory, file), "", 0), fault);
             else
                 found(file.Id, fault);
@@ -233,7 +232,7 @@ internal sealed class Scanner(
         return files;
     }
 
-    /// <summary>After a read: for users, and for the rate of bytes.</summary>
+    /// <summary>Pauses after a read, to yield to client I/O and to enforce the scan rate.</summary>
     private async Task PauseAsync(ScanKind kind, long began, ulong bytes, ulong rate, CancellationToken cancel)
     {
         await gate.Meter.Throttle.YieldAsync(began, cancel);
@@ -241,7 +240,7 @@ internal sealed class Scanner(
             await PacerOf(kind, rate).WentAsync((long)Math.Max(bytes, rate / MaxReadsPerSecond), cancel);
     }
 
-    /// <param name="record">Null: the file has none here.</param>
+    /// <param name="record">Null if the file has no record on this disk.</param>
     private static bool IsFor(ScanKind kind, ReplicaRecord? record) =>
         kind switch
         {
@@ -258,7 +257,7 @@ internal sealed class Scanner(
         }
         catch (DiskFault fault) when (fault.Why != Errno.TryAgain)
         {
-            return true; // the judge says what that means
+            return true; // The full check classifies the error.
         }
     }
 
@@ -294,6 +293,6 @@ internal sealed class Scanner(
     private static CapabilityContent ContentOf(FileRecord file) =>
         new(file.Content.Layout, file.Content.Checksum, file.Content.Size, 0, 0, 0);
 
-    /// <param name="File">As it was looked up before its bytes were judged.</param>
+    /// <param name="File">The file record as it was before the contents were checked.</param>
     private sealed record Suspect(Row Row, FileRecord File, ReplicaFault Fault);
 }

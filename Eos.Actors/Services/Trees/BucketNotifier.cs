@@ -8,9 +8,7 @@ using Eos.Workflows;
 
 namespace Eos.Services;
 
-/// <summary>
-/// Sends the changes of a bucket to its webhooks, in order and at least once. No writer waits for it.
-/// </summary>
+/// <summary>Sends a bucket's changes to its webhooks, in order and at least once, without blocking writers.</summary>
 internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string name) : ITreeWorker
 {
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(200),
@@ -82,7 +80,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
         return isIdle ? _pause : TimeSpan.Zero;
     }
 
-    /// <summary>Notifications that are switched on again must not send what happened in between.</summary>
+    /// <summary>Deletes the cursor if notifications were disabled, so that re-enabling them skips the gap.</summary>
     public async ValueTask DisposeAsync()
     {
         if (parts.Instance[NotificationSettings.BucketSection, TreeSettings.KeyOf(bucket)] is null)
@@ -113,7 +111,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
             var key = path[(_path.Length + 1)..];
             foreach (var rule in rules.Where(rule => rule.Matches(kind, key)))
             {
-                // A webhook that the administrator has removed gets nothing, and holds no other up.
+                // Skip a webhook that the administrator has removed, so that it doesn't block the others.
                 if (parts.Instance[NotificationSettings.WebhookSection, rule.Webhook] is not { } url)
                     continue;
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -127,7 +125,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
         }
     }
 
-    /// <summary>In the form of S3's event messages, version 2.1.</summary>
+    /// <summary>Formats a change as an S3 event message, version 2.1.</summary>
     private string JsonOf(string kind, string key, TreeChange change, NotificationRule rule)
     {
         var number = ulong.Parse(change.Cursor.Split('-')[1], CultureInfo.InvariantCulture);

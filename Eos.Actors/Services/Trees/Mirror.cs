@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// Follows the tree at the other site: it takes a cursor, walks the tree once, and then applies the feed. A tree that
-/// takes writes only watches the other site's term.
+/// Replicates a tree from the other site: takes a feed cursor, walks the tree once, and then applies the feed. For a
+/// writable tree, only monitors the other site's term.
 /// </summary>
 internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree, MirrorSettings settings) : ITreeWorker
 {
@@ -71,7 +71,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         await (source?.DisposeAsync() ?? default);
     }
 
-    /// <summary>The other site was promoted by force, so this one must take no more writes.</summary>
+    /// <summary>Demotes this tree if the other site was promoted by force, so that it accepts no more writes.</summary>
     private async Task<TimeSpan> WatchAsync(CancellationToken cancel)
     {
         var term = tree.State == TreeState.Writable ? (await Source.ReadChangesAsync("", cancel)).Term : 0;
@@ -140,7 +140,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
             Verifications = settings.Verifications,
         };
 
-    /// <summary>A kind that a later release adds means to look at its name, as all others do.</summary>
+    /// <summary>Returns the names that a change affects, also for change kinds from later releases.</summary>
     private static IEnumerable<TreeName> NamesOf(FeedRow row) =>
         row switch
         {
@@ -162,7 +162,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         return [.. Progress.Failures];
     }
 
-    /// <summary>Without a cursor that the feed can serve, it takes a new one and asks for a walk.</summary>
+    /// <summary>Reads the feed. If the cursor is missing or stale, takes a new one and schedules a walk.</summary>
     private async Task<Changes> ReadChangesAsync(CancellationToken cancel)
     {
         Changes changes;
@@ -210,11 +210,10 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         return changes;
     }
 
-    /// <param name="deadline">A verification makes room for the feed now and then. Null: nothing is known without
-    /// it.</param>
+    /// <param name="deadline">When a verification walk must yield to the feed. Null for a required full walk.</param>
     private async Task WalkAsync(DirectoryId source, Instant? deadline, CancellationToken cancel)
     {
-        // The source checks here that the path is a tree's top, before anything is set aside.
+        // This call makes the source check that the path is a tree root, before anything is set aside.
         await Source.DescribeAsync([new(source, "")], isListing: false, cancel);
         await Progress.SaveAsync();
         using var pass = new MirrorPass(_files!, top, isWalk: true, cancel) { Deadline = deadline };
@@ -250,7 +249,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         return new((await parts.Client.StatAsync($"{Directory}/{name}", cancel)).Id);
     }
 
-    /// <summary>Removes what was replaced long ago. What cannot go yet, such as a locked object, stays.</summary>
+    /// <summary>Removes expired replaced entries, skipping those that can't be removed, such as locked ones.</summary>
     private async Task ExpireAsync(CancellationToken cancel)
     {
         if (parts.Now - _expiredAt < ExpiryInterval)

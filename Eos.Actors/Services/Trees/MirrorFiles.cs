@@ -7,21 +7,21 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>One name at both sites.</summary>
-/// <param name="Target">The directory here.</param>
-/// <param name="Wanted">Null: the source does not have the name.</param>
-/// <param name="Existing">Null: this site does not have it.</param>
+/// <summary>Pairs the source entry and the local entry of one name.</summary>
+/// <param name="Target">The local directory.</param>
+/// <param name="Wanted">The source entry, or null if there is none.</param>
+/// <param name="Existing">The local entry, or null if there is none.</param>
 internal sealed record MirrorJob(TreeName Source, DirectoryId Target, TreeEntry? Wanted, TreeEntry? Existing)
 {
     public TreeName At => new(Target, Source.Name);
 
-    /// <summary>The name has other bytes or another directory, or is missing at one site.</summary>
+    /// <summary>Whether the name is missing at one site or refers to different contents or directories.</summary>
     public bool Differs => Wanted?.Key != Existing?.Key;
 }
 
-/// <summary>Puts the files of a mirror in place. It deletes nothing: what is in the way is set aside.</summary>
-/// <param name="Replaced">The directory of what is kept for some days.</param>
-/// <param name="Conflicts">The directory of what is kept until an administrator removes it.</param>
+/// <summary>Creates and updates a mirror's files. Obstructing entries are moved aside, never deleted.</summary>
+/// <param name="Replaced">The directory for entries that are kept for some days.</param>
+/// <param name="Conflicts">The directory for entries kept until an administrator removes them.</param>
 internal sealed record MirrorFiles(
     TreeParts Parts,
     MirrorSource Source,
@@ -32,7 +32,7 @@ internal sealed record MirrorFiles(
 {
     private readonly OpSource _ops = OpSource.Fresh();
 
-    /// <summary>The names of one file are made one after the other.</summary>
+    /// <summary>Locks that serialize the creation of one file's hard links.</summary>
     private readonly SemaphoreSlim[] _links = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
 
     public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel, bool isDuplicate = false)
@@ -54,14 +54,14 @@ internal sealed record MirrorFiles(
         Progress.Change(status => status with { Conflicts = status.Conflicts + (isConflict ? 1ul : 0) });
     }
 
-    /// <returns>Null: nothing that was set aside has the key.</returns>
+    /// <summary>Restores the set-aside entry with the given key. Returns null if there is none.</summary>
     public Task<TreeEntry?> FetchAsync(string key, TreeName to, CancellationToken cancel) =>
         Parts.RunAsync(
             steps => steps.FetchAsync(Progress.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
             cancel
         );
 
-    /// <param name="mayWait">A hard link fails for now if its file is not here, and is retried after the walk.</param>
+    /// <param name="mayWait">Whether a hard link with no local target is deferred until after the walk.</param>
     public async Task ApplyAsync(MirrorJob job, bool mayWait, CancellationToken cancel)
     {
         var wanted = job.Wanted!;
@@ -93,13 +93,13 @@ internal sealed record MirrorFiles(
 
     private static string PathOf(TreeName name) => $"cid:{name.Directory.Value}/{name.Name}";
 
-    /// <summary>A failback reports such a version as a conflict instead.</summary>
+    /// <summary>Keeps a versioned object as an old version, except in a failback, where it is a conflict.</summary>
     private async Task<bool> KeepVersionAsync(TreeName at, TreeEntry entry, CancellationToken cancel) =>
         entry.Properties.Attributes.ContainsKey(ObjectAttributes.Versioned)
         && !Progress.IsReconciling
         && await Parts.RunAsync(steps => steps.KeepVersionAsync(at), cancel);
 
-    /// <summary>A file that has the name stays until its successor is whole.</summary>
+    /// <summary>Puts a file in place. An existing file stays until its replacement is complete.</summary>
     private async Task PlaceAsync(MirrorJob job, CancellationToken cancel)
     {
         var (wanted, placed) = (job.Wanted!, job.Existing);
@@ -143,10 +143,10 @@ internal sealed record MirrorFiles(
     }
 
     /// <summary>
-    /// A name with the right bytes may need a link too: a walk can meet a new hard link before it learns that the
-    /// file's first name is shared, and then downloads a second copy.
+    /// Hard-links the name to a local copy of its file. Even a name with the right contents may need this: a walk that
+    /// finds a new link before it sees that the file is shared downloads a second copy.
     /// </summary>
-    /// <returns>Null: no other name here is known to have the file, or this name has it already.</returns>
+    /// <returns>Null if no other local name of the file is known, or the link already exists.</returns>
     private async Task<TreeEntry?> TryLinkAsync(MirrorJob job, CancellationToken cancel)
     {
         var key = job.Wanted!.Key;

@@ -6,10 +6,10 @@ using static Eos.Api.FeedProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// Makes names here what they are at the source now. The feed says where to look and never what to do, so repeats and
-/// order do no harm. An entry that fails is noted, and stops no other.
+/// Updates local entries to match the source's current state. The feed only identifies the names to compare, so
+/// duplicates and reordering are harmless. A failed entry is recorded and doesn't stop the others.
 /// </summary>
-/// <param name="isWalk">Directories that earlier walks have completed are compared too.</param>
+/// <param name="isWalk">Whether to also compare directories that earlier walks completed.</param>
 internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk, CancellationToken cancel)
     : IDisposable
 {
@@ -19,10 +19,10 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     private readonly SemaphoreSlim _transfers = new(MaxTransfers);
     private readonly SemaphoreSlim _walks = new(MaxWalks);
 
-    /// <summary>A walk that was cut off goes on where it was, because it skips what it has completed.</summary>
+    /// <summary>The time at which a walk stops. The next one resumes by skipping completed directories.</summary>
     public Instant? Deadline { get; init; }
 
-    /// <summary>The deadline has ended it.</summary>
+    /// <summary>Whether the walk stopped at the deadline.</summary>
     public bool IsCutOff { get; private set; }
 
     private TreeParts Parts => files.Parts;
@@ -35,7 +35,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         _walks.Dispose();
     }
 
-    /// <param name="names">In the source. Those in a directory that is not copied yet come with it.</param>
+    /// <summary>Synchronizes source names. Those in an uncopied directory are copied with it later.</summary>
     public async Task LookAsync(IEnumerable<TreeName> names)
     {
         var known = new Dictionary<DirectoryId, DirectoryId>();
@@ -60,8 +60,8 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         );
     }
 
-    /// <summary>Compares a whole directory, and those below it that need it.</summary>
-    /// <param name="isKnown">Its changes are applied already, and those of all above it. Only then may it wait.</param>
+    /// <summary>Compares a whole directory, and its subdirectories where needed.</summary>
+    /// <param name="isKnown">Whether it and its ancestors are up to date, so the walk may be deferred.</param>
     public async Task WalkAsync(DirectoryId source, DirectoryId target, bool isKnown)
     {
         await TryAsync(new(source, MirrorProgress.Listing), target, async () =>
@@ -88,7 +88,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         await Progress.NoteCopyAsync(source, target);
     }
 
-    /// <returns>Null: the directory is gone, which a row of its parent says.</returns>
+    /// <returns>Null if the directory was removed; its parent's feed row covers that.</returns>
     private static async Task<Dictionary<string, TreeEntry>?> ListAsync(
         DirectoryId directory,
         Func<TreeName, Task<Described>> read
@@ -119,7 +119,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         return all;
     }
 
-    /// <summary>An error, or a directory that is gone, is never taken for a name that was removed.</summary>
+    /// <summary>Looks up the names at both sites. An error or missing directory is not treated as a removal.</summary>
     private async Task<List<MirrorJob>> FindJobsAsync(
         List<TreeName> names,
         Dictionary<DirectoryId, DirectoryId> targets
@@ -142,7 +142,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         return jobs;
     }
 
-    /// <summary>What is in the way goes first, so that a rename or a swap finds it there and moves no bytes.</summary>
+    /// <summary>Moves obstructing entries aside first, so that renames and swaps need no download.</summary>
     private async Task ApplyAsync(List<MirrorJob> jobs, bool isInKnown)
     {
         var missing = jobs.Where(job => job.Differs).Select(job => job.Wanted?.Key).ToHashSet();
@@ -174,7 +174,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
                 cleared[index] = job with { Existing = null };
         });
 
-        // Names that a file with hard links has already come before its new ones, and those outside its home last.
+        // For hard links, handle existing names before new ones, and links to files in other directories last.
         var kinds = cleared
             .OfType<MirrorJob>()
             .ToLookup(job =>
@@ -222,7 +222,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         }
     }
 
-    /// <summary>Brings a directory here from where it lies, or creates it.</summary>
+    /// <summary>Moves an existing copy of a directory into place, or creates the directory.</summary>
     private async Task<DirectoryId> AttachAsync(MirrorJob job, DirectoryId? known)
     {
         var wanted = job.Wanted!;
@@ -241,7 +241,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         return target;
     }
 
-    /// <summary>A walk for which there is no slot runs in its parent's, so none waits for another.</summary>
+    /// <summary>Runs the items concurrently. A walk that gets no slot uses its parent's, to avoid deadlock.</summary>
     private async Task EachAsync<T>(IEnumerable<T> items, SemaphoreSlim slots, Func<T, Task> run)
     {
         var running = new List<Task>();
@@ -274,7 +274,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         }
     }
 
-    /// <summary>A site that does not answer ends the pass.</summary>
+    /// <summary>Runs one step and records its failure. An unresponsive site aborts the whole pass.</summary>
     private async Task<bool> TryAsync(TreeName name, DirectoryId target, Func<Task> work, bool isLastStep = true)
     {
         try

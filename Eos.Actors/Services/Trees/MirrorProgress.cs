@@ -5,13 +5,13 @@ using Eos.Operations;
 
 namespace Eos.Services;
 
-/// <summary>What a mirror stores: its status, its failures, and where the source's directories lie here.</summary>
+/// <summary>A mirror's stored state: its status, its failures, and the map from source to local directories.</summary>
 internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorStatus status)
 {
-    /// <summary>The name of the failure to list a directory.</summary>
+    /// <summary>The pseudo name that stands for a directory's listing.</summary>
     public const string Listing = "/";
 
-    /// <summary>With more, something is wrong for all files, and the cursor waits.</summary>
+    /// <summary>The max number of failed entries. More indicate a general problem, and the cursor stops.</summary>
     private const int MaxFailures = 10_000;
 
     private readonly ConcurrentDictionary<TreeName, string> _failures = [];
@@ -24,7 +24,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
 
     public bool HasRoomForFailures => _failures.Count < MaxFailures / 2;
 
-    /// <summary>What is here and not at the source may be the only copy.</summary>
+    /// <summary>Whether the first walk is unfinished, so a local-only entry may be the only copy.</summary>
     public bool IsReconciling => Status.CompleteWalk < Status.FirstWalk;
 
     public static async Task<MirrorProgress> OpenAsync(TreeParts parts, DirectoryId top, ulong number)
@@ -51,7 +51,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
         return progress;
     }
 
-    /// <summary>It is stored by the next <see cref="SaveAsync"/>.</summary>
+    /// <summary>Changes the status in memory. The next <see cref="SaveAsync"/> stores it.</summary>
     public void Change(Func<MirrorStatus, MirrorStatus> change)
     {
         lock (_lock)
@@ -73,8 +73,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
         _stored = status;
     }
 
-    /// <param name="name">In the source.</param>
-    /// <param name="error">Null: it is done.</param>
+    /// <summary>Records the failure of a source name, or clears it if <c>error</c> is null.</summary>
     public async Task NoteAsync(TreeName name, string? error)
     {
         var key = TreeRows.Key(top, TreeRows.Failures, name);
@@ -89,7 +88,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
             _failures[name] = error;
     }
 
-    /// <returns>Null: the directory was not copied whole yet.</returns>
+    /// <summary>Returns the local copy of a source directory, or null if it is not fully copied yet.</summary>
     public async Task<Copy?> FindAsync(DirectoryId source) =>
         await parts.ReadAsync<Copy>(TreeRows.Key(top, TreeRows.Directories, new(source, ""))) is { } copy
         && copy.Walk >= Status.FirstWalk
@@ -104,7 +103,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
             )
         );
 
-    /// <returns>A name that a file with hard links has had here; null: none is known.</returns>
+    /// <summary>Returns the last known local name of a hard-linked file, or null.</summary>
     public async Task<TreeName?> FindLinkAsync(string key) =>
         await parts.ReadAsync<Copy>(TreeRows.Key(top, TreeRows.Links, new(default, key))) is { } copy
             ? new(copy.Id, copy.Name)
@@ -118,7 +117,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
             )
         );
 
-    /// <summary>Forgets what neither this walk nor the one before it has met.</summary>
+    /// <summary>Deletes the directory and link rows that neither this walk nor the previous one visited.</summary>
     public async Task SweepAsync()
     {
         foreach (var kind in (char[])[TreeRows.Directories, TreeRows.Links])
@@ -129,7 +128,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
             );
     }
 
-    /// <param name="Walk">The last one that has met it.</param>
+    /// <param name="Walk">The last walk that visited the entry.</param>
     internal sealed record Copy(ulong Directory, string Name, ulong Walk)
     {
         [System.Text.Json.Serialization.JsonIgnore]

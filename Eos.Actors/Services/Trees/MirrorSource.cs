@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>The tree at the other site. It is only read, by HTTP and with a token.</summary>
+/// <summary>Reads the tree at the other site over HTTP, authenticated by a token.</summary>
 internal sealed class MirrorSource : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -28,7 +28,7 @@ internal sealed class MirrorSource : IAsyncDisposable
         _path = settings.Path;
     }
 
-    /// <summary>Why no node has answered; empty: one has.</summary>
+    /// <summary>The reason why no source node responded, or empty if one did.</summary>
     public string Notice => _notice;
 
     public async Task<Changes> ReadChangesAsync(string since, CancellationToken cancel)
@@ -44,7 +44,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     public Task<Described> DescribeAsync(ImmutableArray<TreeName> names, bool isListing, CancellationToken cancel) =>
         _client.AskAsync<Described>(head => new Describe(head, _path, names) { IsListing = isListing }, cancel);
 
-    /// <summary>ESTALE: the name has another file by now.</summary>
+    /// <summary>Opens a source file. Fails with ESTALE if the name now refers to another file.</summary>
     public Task<Stream> OpenAsync(DirectoryId directory, TreeEntry file, CancellationToken cancel)
     {
         var attributes = new EntryAttributes(0, default, Times.At(file.Properties.Modified), false);

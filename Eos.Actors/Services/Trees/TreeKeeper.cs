@@ -7,8 +7,8 @@ using Eos.Operations;
 namespace Eos.Services;
 
 /// <summary>
-/// Keeps one tree: it marks its directories, also those that come and go, removes old changes from its feed, and runs
-/// its mirror. These take turns, so that no two of them move or mark a directory at once.
+/// Maintains one tree: marks its directories, including those moved in or out, trims its feed, and runs its mirror.
+/// These tasks run in sequence, so that two never move or mark a directory at once.
 /// </summary>
 internal sealed class TreeKeeper(TreeParts parts, DirectoryId top, TreeSettings settings) : ITreeWorker
 {
@@ -89,7 +89,7 @@ internal sealed class TreeKeeper(TreeParts parts, DirectoryId top, TreeSettings 
         await parts.ChangeAsync(top, settings.Number, _ => null, cancel);
     }
 
-    /// <summary>Directories come from the recycle bin and go there, and cross the border of an open tree.</summary>
+    /// <summary>Re-marks directories moved into or out of the recycle bin or an open tree.</summary>
     private async Task FollowMovesAsync(CancellationToken cancel)
     {
         if (Status.Marking > 0)

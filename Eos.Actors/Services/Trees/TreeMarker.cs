@@ -3,9 +3,9 @@ using Eos.Kernel;
 
 namespace Eos.Services;
 
-/// <summary>Gives all directories below one the same mark, parents before children. It can be repeated.</summary>
-/// <param name="tree">0: their marks are removed.</param>
-/// <param name="isArrival">Readers of the feed must list them.</param>
+/// <summary>Marks a directory and its descendants as part of a tree, parents first. Idempotent.</summary>
+/// <param name="tree">The tree id, or 0 to remove the marks.</param>
+/// <param name="isArrival">Whether feed readers must list the directories.</param>
 internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArrival)
 {
     private const int Width = 16,
@@ -13,7 +13,7 @@ internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArriv
 
     private readonly List<TreeName> _links = [];
 
-    /// <summary>The top of another tree that was met, and left as it is; 0: none.</summary>
+    /// <summary>The root of a nested tree that was found and left unchanged, or 0.</summary>
     public DirectoryId OtherTree { get; private set; }
 
     public async Task MarkAsync(DirectoryId top, CancellationToken cancel)
@@ -41,7 +41,7 @@ internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArriv
         }
     }
 
-    /// <returns>A directory with a hard link whose file lies outside the tree; null: none was met.</returns>
+    /// <summary>Returns a directory with a hard link to a file outside the tree, or null if none was found.</summary>
     public async Task<DirectoryId?> FindCrossingLinkAsync(CancellationToken cancel)
     {
         foreach (var link in _links.DistinctBy(link => link.Name))

@@ -14,7 +14,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Services;
 
-/// <summary>What the workers of trees use of their node. A master that has lost its role stores no row.</summary>
+/// <summary>The node services that tree workers use. Writes are fenced, so a former master can't store rows.</summary>
 internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, Func<InstanceState> instance)
     : IAsyncDisposable
 {
@@ -40,7 +40,7 @@ internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, 
 
     public DeletionPause Pause => DeletionGate.Of(node.System).PauseAt(Now);
 
-    /// <summary>Acts as root, and in mirrors as their author.</summary>
+    /// <summary>A root client that is allowed to write to mirrors.</summary>
     public EosClient Client { get; } = OwnClient.Connect(node.System, TreeRules.MirrorApp);
 
     public static IndexOp Set<T>(byte[] key, T value) =>
@@ -52,7 +52,7 @@ internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, 
     public TreeSettings? TreeOf(DirectoryId top) =>
         Instance[TreeSettings.Section, TreeSettings.KeyOf(top)] is { } text ? TreeSettings.Parse(text) : null;
 
-    /// <exception cref="EosException">It is refused, or its outcome is not known.</exception>
+    /// <exception cref="EosException">The step was rejected, or its outcome is unknown.</exception>
     public async Task<T> RunAsync<T>(Func<TreeSteps, Task<T>> step, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
@@ -69,7 +69,7 @@ internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, 
         };
     }
 
-    /// <summary>Changes a tree's settings, if it is still the same tree. Null removes them.</summary>
+    /// <summary>Changes a tree's settings, unless the tree was replaced. A null result removes them.</summary>
     public async Task ChangeAsync(
         DirectoryId top,
         ulong number,
@@ -104,11 +104,11 @@ internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, 
             yield return page.Rows;
     }
 
-    /// <returns>The default: there is no such row.</returns>
+    /// <summary>Reads a row. Returns the default value if the row does not exist.</summary>
     public async Task<T?> ReadAsync<T>(byte[] key) =>
         (await ScanAsync(TreeRows.Index, key, limit: 1)).Rows is [var row] ? ServiceRows.Decode<T>(row) : default;
 
-    /// <summary>The number of the last change of a tree.</summary>
+    /// <summary>Returns the sequence number of a tree's last change.</summary>
     public async Task<ulong> ReadHeadAsync(DirectoryId tree) =>
         (await ScanAsync(Feeds.Index, Feeds.Key(tree), limit: 1)).Rows is [{ Key.Length: sizeof(ulong) } head]
             ? Keys.Number(head.Value.Span)
@@ -135,7 +135,7 @@ internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, 
     private static EosException Unavailable() => new(Errno.NoNetwork, "this site's metadata store does not answer");
 }
 
-/// <summary>`eos.feed`.</summary>
+/// <summary>The change feed settings: <c>eos.feed</c>.</summary>
 internal sealed record FeedSettings(TimeSpan Keep, ulong MaxRows)
 {
     /// <exception cref="Akka.Configuration.ConfigurationException">A value is out of range.</exception>

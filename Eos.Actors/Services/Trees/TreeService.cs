@@ -8,16 +8,16 @@ using Eos.Operations;
 
 namespace Eos.Services;
 
-/// <summary>Work that is done in rounds, one after the other.</summary>
+/// <summary>A background worker that runs in consecutive rounds.</summary>
 internal interface ITreeWorker : IAsyncDisposable
 {
-    /// <returns>The pause before the next round.</returns>
+    /// <returns>The delay before the next round.</returns>
     Task<TimeSpan> RunRoundAsync(CancellationToken cancel);
 }
 
 /// <summary>
-/// A service of the master. It runs one worker for each tree and for each bucket with notifications, and starts it
-/// again when its settings change.
+/// A master service that runs one worker per tree and per bucket with notifications, and restarts a worker when its
+/// settings change.
 /// </summary>
 internal sealed class TreeService : ReceiveActor, IWithTimers
 {
@@ -122,7 +122,7 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(ended.Key, new Due(ended.Key), ended.Pause.Value);
     }
 
-    /// <summary>Its successor starts when it has ended.</summary>
+    /// <summary>Stops a worker. Its replacement starts only after it has ended.</summary>
     private void Stop(string key, Running running)
     {
         if (!running.IsStopping)
@@ -137,7 +137,7 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
 
     private sealed record Due(string Key) : INoSerializationVerificationNeeded;
 
-    /// <param name="Pause">Null: the worker has stopped.</param>
+    /// <param name="Pause">The delay before the next round, or null if the worker has stopped.</param>
     private sealed record Ended(string Key, Running Of, TimeSpan? Pause, Exception? Failure)
         : INoSerializationVerificationNeeded;
 

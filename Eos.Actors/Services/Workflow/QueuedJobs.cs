@@ -8,16 +8,16 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>Runs entries of the queues, and moves each to where its outcome belongs.</summary>
-/// <param name="client">Of root.</param>
+/// <summary>Runs workflow queue entries and moves each to the queue for its outcome.</summary>
+/// <param name="client">A root client.</param>
 internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, WorkflowParts parts)
 {
-    /// <summary>Their files need not be there.</summary>
+    /// <summary>The events whose file need not exist.</summary>
     private static readonly string[] OfMissing = [WorkflowNames.Create, WorkflowNames.Delete, WorkflowNames.Recycle];
 
-    /// <summary>The rename into the queue of running entries is the claim: only one master gets it.</summary>
-    /// <param name="stop">Interrupts the action; its outcome is still written down.</param>
-    /// <returns>Null: another has taken it.</returns>
+    /// <summary>Runs an entry after claiming it by a rename, which only one master can win.</summary>
+    /// <param name="stop">Interrupts the action; its outcome is still recorded.</param>
+    /// <returns>Null if the entry was already claimed.</returns>
     public async Task<JobEnd?> RunAsync(QueueEntry waiting, CancellationToken stop, CancellationToken cancel)
     {
         QueueEntry entry;
@@ -32,7 +32,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         return await FinishAsync(entry, job => parts.Runner.RunAsync(job, stop), cancel);
     }
 
-    /// <summary>Of an entry that an earlier master has left running.</summary>
+    /// <summary>Finishes an entry that a previous master left running.</summary>
     public Task<JobEnd?> RecoverAsync(QueueEntry entry, CancellationToken cancel) =>
         FinishAsync(
             entry,
@@ -57,7 +57,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
                 : WorkflowNames.Validate(key, action);
         var outcome =
             error is not null ? WorkflowOutcome.Failed(error.Why, error.Text)
-            : own.GetValueOrDefault(WorkflowNames.Code) == "0" ? WorkflowOutcome.Done // only the rename was left
+            : own.GetValueOrDefault(WorkflowNames.Code) == "0" ? WorkflowOutcome.Done // Only the rename remains.
             : await run(await JobOfAsync(path, action, what, cancel));
         outcome = await SetOnFileAsync(what, outcome, cancel);
 
@@ -98,7 +98,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
             Entry = path,
         };
 
-    /// <summary>A program that is done has failed if its attributes can't be set.</summary>
+    /// <summary>Sets the action's attributes on the file. If that fails, the action counts as failed.</summary>
     private async Task<WorkflowOutcome> SetOnFileAsync(
         WorkflowEvent what,
         WorkflowOutcome outcome,
@@ -158,7 +158,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         };
     }
 
-    /// <summary>Where it was, or else by its number; null: it is gone.</summary>
+    /// <summary>Finds a file by its old path, or else by id. Returns null if it no longer exists.</summary>
     private async Task<FileInformation?> LookAsync(FileId file, string path, CancellationToken cancel)
     {
         foreach (var name in (string[])[path, $"fxid:{file}"])
@@ -184,5 +184,5 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
     }
 }
 
-/// <param name="Failure">Null: it is done, or its file is gone.</param>
+/// <param name="Failure">Null if the job succeeded or its file no longer exists.</param>
 internal sealed record JobEnd(QueueEntry Entry, Refusal? Failure, bool IsRetried);

@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// Has the gateway deliver the tape notices of this node's directories. Directories repeat a notice, so one that is
-/// being delivered is not started again, and one that has failed gets no answer.
+/// Delivers the tape notices of this node's directories through the gateway. Directories resend notices, so duplicates
+/// of one in progress are ignored, and a failed one gets no reply.
 /// </summary>
 internal sealed class TapeNoticeRelay : ReceiveActor
 {

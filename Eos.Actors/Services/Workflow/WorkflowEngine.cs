@@ -10,14 +10,14 @@ using Eos.Workflows;
 namespace Eos.Services;
 
 /// <summary>
-/// A service of the master: runs what is due in the queues of workflows. While workflows are off or paused it starts
-/// nothing; the programs that run are interrupted when they are switched off, or the master role ends.
+/// A master service that runs due workflow queue entries. It starts nothing while workflows are off or paused. Running
+/// programs are interrupted when workflows are turned off or the master role ends.
 /// </summary>
 internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 {
     public const string Name = "workflow-engine";
 
-    /// <summary>As `service ls` calls it.</summary>
+    /// <summary>The name shown by <c>service ls</c>.</summary>
     private const string Service = "workflow";
 
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
@@ -33,7 +33,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     private readonly CancellationTokenSource _end = new();
     private volatile WorkflowSwitches _switches = new(Gateway.GatewayProtocol.NoOptions);
 
-    /// <summary>Interrupts the programs of the pass that runs; null: none does.</summary>
+    /// <summary>Interrupts the programs of the current pass. Null between passes.</summary>
     private CancellationTokenSource? _pass;
     private Instant _passed;
     private Instant _pruned;
@@ -91,7 +91,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>A restored queue has outdated events, whose actions may delete copies on tape or disk.</summary>
+    /// <summary>Whether cleanup is paused: a restored queue's stale events may delete tape or disk copies.</summary>
     private bool WaitsForRelease => _parts.Deletion.PauseAt(_parts.Clock.Now).StopsCleanup;
 
     private bool MayRun => _switches.Runs && _parts.MayAct() && !WaitsForRelease;
@@ -124,7 +124,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         PassAsync(now, prunes, _pass.Token).PipeTo(Self, failure: failure => new Passed(false, failure));
     }
 
-    /// <summary>No entry runs when a pass begins: one in that queue was interrupted.</summary>
+    /// <summary>Runs one pass. Any entry in the running queue at its start was interrupted, and is recovered.</summary>
     private async Task<Passed> PassAsync(Instant now, bool prunes, CancellationToken stop)
     {
         var cancel = _end.Token;

@@ -5,8 +5,8 @@ using Eos.Workflows;
 
 namespace Eos.Services;
 
-/// <param name="Instance">Tells the configuration.</param>
-/// <param name="MayAct">Whether the session of this node holds.</param>
+/// <param name="Instance">Publishes the configuration.</param>
+/// <param name="MayAct">Checks whether this node's session is still valid.</param>
 internal sealed record WorkflowParts(
     WorkflowRunner Runner,
     IActorRef Instance,

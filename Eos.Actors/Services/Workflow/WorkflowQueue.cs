@@ -7,15 +7,15 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>An event that waits, runs or has ended: an empty file below `proc/workflow`.</summary>
-/// <param name="At">When it is due, in seconds.</param>
+/// <summary>A queued, running or finished event, stored as an empty file below <c>proc/workflow</c>.</summary>
+/// <param name="At">The due time, in Unix seconds.</param>
 internal sealed record QueueEntry(string Day, string Queue, string Workflow, long At, FileId File, string Event)
 {
     public string Folder => $"{Day}/{Queue}/{Workflow}";
 
     public string Name => $"{At}:{File}:{Event}";
 
-    /// <summary>Null: it is no name of an entry.</summary>
+    /// <summary>Returns null if the name is not a valid entry name.</summary>
     public static QueueEntry? Parse(string day, string queue, string workflow, string name) =>
         name.Split(':', 3) is [var at, var file, var what]
         && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
@@ -24,20 +24,20 @@ internal sealed record QueueEntry(string Day, string Queue, string Workflow, lon
             : null;
 }
 
-/// <summary>The queues of workflows, which lie in the namespace and so outlast any master.</summary>
-/// <param name="client">Of root.</param>
+/// <summary>The workflow queues. They are stored in the namespace, so they survive a master change.</summary>
+/// <param name="client">A root client.</param>
 internal sealed class WorkflowQueue(EosClient client, string instance)
 {
     private static readonly string[] Ended = [WorkflowNames.Done, WorkflowNames.Failed, WorkflowNames.Gone];
 
-    /// <summary>Requests of the tape REST API are forgotten after this time.</summary>
+    /// <summary>The time after which tape REST API requests are removed.</summary>
     private static readonly TimeSpan StageLife = TimeSpan.FromDays(14);
 
     private readonly string _root = WorkflowNames.Root(instance);
 
     public string PathOf(QueueEntry entry) => $"{_root}/{entry.Folder}/{entry.Name}";
 
-    /// <summary>The entries of a queue that are due, day by day, the oldest first.</summary>
+    /// <summary>Lists the due entries of a queue, day by day, oldest first.</summary>
     public async IAsyncEnumerable<QueueEntry> ListAsync(
         string queue,
         Instant due,
@@ -56,7 +56,7 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
         }
     }
 
-    /// <summary>About how many entries wait: the totals of directories are some seconds old.</summary>
+    /// <summary>Estimates the number of waiting entries from directory totals, which lag by some seconds.</summary>
     public async Task<ulong> CountAsync(CancellationToken cancel)
     {
         var count = 0ul;
@@ -70,8 +70,8 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
         return count;
     }
 
-    /// <summary>One rename. An entry that has its new name already is the same event, and is replaced.</summary>
-    /// <exception cref="EosException">ENOENT: another has moved it. EEXIST: the same event runs.</exception>
+    /// <summary>Renames an entry. An entry at the target name is the same event and is replaced.</summary>
+    /// <exception cref="EosException">ENOENT if already moved; EEXIST if the same event is running.</exception>
     public async Task<QueueEntry> MoveAsync(QueueEntry entry, QueueEntry to, CancellationToken cancel)
     {
         var replaces = to.Queue != WorkflowNames.Running;
@@ -87,7 +87,7 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
         return to;
     }
 
-    /// <summary>Removes what has ended on days long past, and those days if nothing waits.</summary>
+    /// <summary>Removes finished entries of expired days, and those days if nothing is pending.</summary>
     public async Task PruneAsync(Instant now, TimeSpan keep, CancellationToken cancel)
     {
         var oldest = WorkflowNames.DayOf(now - keep);
@@ -114,7 +114,7 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
     private Task<TreeDone> RemoveAsync(string path, CancellationToken cancel) =>
         client.WithoutWorkflows().RemoveTreeAsync(path, forced: true, cancel: cancel);
 
-    /// <summary>What is not there is empty.</summary>
+    /// <summary>Lists a directory, treating a missing one as empty.</summary>
     private async IAsyncEnumerable<Entry> ListAsync(string path, [EnumeratorCancellation] CancellationToken cancel)
     {
         await using var entries = client.ListAsync(path, cancel: cancel).GetAsyncEnumerator(cancel);

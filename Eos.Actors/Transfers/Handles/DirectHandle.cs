@@ -3,9 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>
-/// A file whose bytes go to their places as they come, and count all or not at all. Its open lies in the directory.
-/// </summary>
+/// <summary>A handle that writes directly to storage and commits atomically. The directory holds its open.</summary>
 internal abstract class DirectHandle : FileHandle
 {
     private readonly Action<DirectHandle> _ended;
@@ -13,7 +11,7 @@ internal abstract class DirectHandle : FileHandle
     private readonly Admission _to;
     private readonly HandleLease _lease;
 
-    /// <param name="ended">Is called when the open needs no renewal any more.</param>
+    /// <param name="ended">Called when the open no longer needs renewal.</param>
     protected DirectHandle(HandleParts parts, Admission to, Action<DirectHandle> ended)
     {
         _parts = parts;
@@ -30,10 +28,10 @@ internal abstract class DirectHandle : FileHandle
 
     public HandleLease Lease => _lease;
 
-    /// <summary>Of the open that is committed next.</summary>
+    /// <summary>The capability of the open that is committed next.</summary>
     protected virtual Capability Capability => _to.Grant.Capability;
 
-    /// <summary>The first failure; null: none.</summary>
+    /// <summary>The first failure, or null.</summary>
     protected TransferRefusal? Failure { get; set; }
 
     private bool IsHead => _to.Grant.Position == 0;
@@ -56,7 +54,7 @@ internal abstract class DirectHandle : FileHandle
         await ReleaseAsync();
     }
 
-    /// <summary>Why the file is not complete; null: nothing is known to be missing.</summary>
+    /// <summary>Returns an error if the file is known to be incomplete, or else null.</summary>
     protected virtual TransferRefusal? FindMissing() => null;
 
     protected abstract Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel);

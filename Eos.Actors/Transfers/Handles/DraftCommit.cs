@@ -5,36 +5,36 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Brings a draft into its file: the ranges that were written go onto the newest generation, as an update; a file that
-/// is not stored yet goes as an upload. Sending the same ranges again is harmless, so a commit that lost against
-/// another writer, or whose outcome is unknown, is repeated.
+/// Commits a draft: applies the written ranges to the file's newest generation as an update, or uploads the file if it
+/// is not stored yet. Resending ranges is harmless, so a commit is retried if it conflicts with another writer or its
+/// outcome is unknown.
 /// </summary>
 internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability opened)
 {
-    /// <summary>A file that moves to another directory is in none for a moment.</summary>
+    /// <summary>The max attempts for a missing file. A file being moved is briefly in neither directory.</summary>
     private const int TriesOfMissing = 5;
     private const int LeastTries = 3;
 
-    /// <summary>Other writers, and replicas that are being made, are waited for so many times longer.</summary>
+    /// <summary>The timeout multiplier when waiting for other writers or for replicas being created.</summary>
     private const int TurnTimeout = 30;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The disk has no room for a second copy of a whole file: the draft's space is given back while it is sent.
+    /// Whether the draft's space is freed as it is sent, because a second copy doesn't fit on the disk.
     /// </summary>
     private bool _isInPlace;
 
-    /// <summary>That has begun, so there is no second try.</summary>
+    /// <summary>Whether freeing the draft has begun, which rules out a retry.</summary>
     private bool _isConsumed;
 
     private Instant Modified => opened.Modified ?? draft.Modified;
 
-    /// <summary>All places of the file may lie on the draft's disk.</summary>
+    /// <summary>Whether the disk is short of space, assuming that it receives all copies of the file.</summary>
     private bool IsShortOfRoom => draft.Space.Room < 2 * opened.Content.Layout.PhysicalOf((ulong)draft.Bytes);
 
-    /// <summary>Returns when the changes are on stable storage everywhere, and the draft is empty.</summary>
-    /// <exception cref="EosException">ESTALE: the file is gone. EAGAIN: the outcome may be unknown.</exception>
+    /// <summary>Completes when the changes are durable on all locations and the draft is empty.</summary>
+    /// <exception cref="EosException">ESTALE if the file was removed; EAGAIN if the outcome may be unknown.</exception>
     public async Task RunAsync(Instant? goneSince)
     {
         var clock = parts.Server.Clock;
@@ -80,13 +80,13 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         }
     }
 
-    /// <summary>One try, by a capability of the gateway's.</summary>
+    /// <summary>Makes one commit attempt with a capability from the gateway.</summary>
     public async Task StoreAsync(ChainGrant to)
     {
         var file = to.Capability.File;
         var isWhole = to.Capability.Updates is null;
         if (isWhole)
-            draft.Rebase(draft.Basis with { File = file }); // the next try looks whether this one has counted
+            draft.Rebase(draft.Basis with { File = file }); // Lets the next attempt check whether this one succeeded.
         var damage = default(DiskFault);
         try
         {
@@ -118,20 +118,20 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         }
     }
 
-    /// <summary>Nobody would hear of a failure if the client is gone: its draft waits for room instead.</summary>
+    /// <summary>Checks whether to commit in place. Not after a disconnect: a failure would go unnoticed.</summary>
     private bool MayGoInPlace(Instant? goneSince) =>
         !_isInPlace && !draft.Basis.IsStored && goneSince is null && IsShortOfRoom;
 
     /// <summary>
-    /// Only the gateway says that a file is gone or closed to its holder. A server may lack what another writer has
-    /// changed, or have the port that another one had.
+    /// Maps a peer's error. Only the gateway may report a file as missing or forbidden: a server may lack another
+    /// writer's changes, or have taken over another server's port.
     /// </summary>
     private static Errno WhyOf(PeerFault fault) =>
         fault.Why switch
         {
-            Errno.NoEntry or Errno.Exists => Errno.Stale, // the gateway is asked which it is
+            Errno.NoEntry or Errno.Exists => Errno.Stale, // The gateway decides on the retry.
             Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired or Errno.NoDevice => Errno.TryAgain,
-            Errno.ReadOnly => Errno.TryAgain, // the gateway chooses other filesystems
+            Errno.ReadOnly => Errno.TryAgain, // The gateway chooses other filesystems.
             var why => why,
         };
 
@@ -146,7 +146,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
                 or Errno.NoNetwork
                 or Errno.NetworkUnreachable;
 
-    /// <summary>Writers that have met wait for different times, long enough for one of them to finish.</summary>
+    /// <summary>Returns a jittered delay, long enough for one of the conflicting writers to finish.</summary>
     private TimeSpan PauseAfter(int tries, TimeSpan took)
     {
         var max = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(tries, 10), LongestPause.Ticks)) + took;

@@ -4,12 +4,12 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Reads an open file as its holder sees it: the draft over the bytes that are stored.</summary>
+/// <summary>Reads an open file as its writer sees it: the draft overlaid on the stored contents.</summary>
 internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft draft) : IAsyncDisposable
 {
     private IFileBytes? _stored;
 
-    /// <summary>Reads at the offset; 0 only at the end.</summary>
+    /// <summary>Reads at the offset. Returns 0 only at the end of the file.</summary>
     public async Task<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
         var next = draft.FindFrom(at);
@@ -24,7 +24,7 @@ internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft
         return into.Length;
     }
 
-    /// <summary>Lets go of the stored bytes; the next read opens the newest.</summary>
+    /// <summary>Closes the stored contents. The next read opens the newest generation.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stored is { } stored)
@@ -54,7 +54,7 @@ internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft
         }
         catch (Exception failure) when (TransferRefusal.FromFailure(failure) is not null)
         {
-            await DisposeAsync(); // another writer may have committed
+            await DisposeAsync(); // Another writer may have committed.
             return await ReadNewestAsync(into, at, cancel);
         }
     }

@@ -4,17 +4,16 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The changes of one client to a file, anywhere and for as long as it likes. They go into a <see cref="Draft"/>
-/// before they are answered, and from there into the file at a sync, at the close, or when the client is gone. A
-/// failure is final. Not thread-safe.
+/// Handles one client's random writes to a file, with no time limit. Writes are stored in a <see cref="Draft"/> before
+/// they are acknowledged, and committed on sync, close or disconnect. Failures are permanent. Not thread-safe.
 /// </summary>
 internal sealed class DraftWriter
 {
-    /// <summary>More ranges than these are committed without being asked: they take memory.</summary>
+    /// <summary>The extent count that triggers an automatic commit, to limit memory use.</summary>
     private const int ManyExtents = 1 << 16;
     private const int MaxExtents = 1 << 20;
 
-    /// <summary>The same for bytes, which take room on the disk once more.</summary>
+    /// <summary>The draft size that triggers an automatic commit, to limit disk use.</summary>
     private const long ManyBytes = 1L << 30;
 
     private readonly HandleParts _parts;
@@ -23,18 +22,18 @@ internal sealed class DraftWriter
     private readonly DraftReader _reader;
     private readonly Action _ended;
 
-    /// <summary>As it was opened, with the quota that was heard last.</summary>
+    /// <summary>The capability of the open, with the latest known quota.</summary>
     private Capability _capability;
     private TransferRefusal? _failure;
     private bool _isOver;
     private bool _wasLonger;
     private bool _hasCommitted;
 
-    /// <summary>Blocks that the changes touch, some perhaps counted several times, and the last of them.</summary>
+    /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
     private long _blocks;
     private long _lastBlock;
 
-    /// <param name="ended">Is called when it has let go of the draft.</param>
+    /// <param name="ended">Called when the writer has released the draft.</param>
     public DraftWriter(HandleParts parts, IFilesystemGate gate, Draft draft, Action ended)
     {
         _parts = parts;
@@ -50,49 +49,49 @@ internal sealed class DraftWriter
 
     public long Length => _draft.Length;
 
-    /// <summary>Through it the file's directory knows where `stat` hears the answered length.</summary>
+    /// <summary>The lease that directs <c>stat</c> to this server for the acknowledged length.</summary>
     public HandleLease Lease { get; }
 
-    /// <summary>Others are to see a greater length than the committed one; any thread may ask.</summary>
+    /// <summary>Whether acknowledged writes extend the file beyond its committed length. Thread-safe.</summary>
     public bool IsLonger => _draft.Basis.IsStored && AnsweredEnd > _draft.Basis.Length;
 
-    /// <summary>The capability of the open, and the filesystem that has the draft.</summary>
+    /// <summary>The capability of the open, and the filesystem that holds the draft.</summary>
     public Admission Admission => new(new ChainGrant(_capability, _draft.Capability, 0), _gate);
 
-    /// <summary>By which the client finds the file again at a gateway, once it is stored.</summary>
+    /// <summary>A capability with which the client can find the stored file again at a gateway.</summary>
     public string HeldAs => Sign(_capability with { File = File });
 
-    /// <summary>Where the changes end that are not committed; any thread may ask.</summary>
+    /// <summary>The length with uncommitted changes that others may see, or 0. Thread-safe.</summary>
     public long AnsweredEnd => IsChanged && !IsAllOrNothing ? Length : 0;
 
     public Instant Modified => _capability.Modified ?? _draft.Modified;
 
-    /// <summary>The changes since the last commit count only if the client commits them.</summary>
+    /// <summary>Whether pending changes are discarded unless the client commits them.</summary>
     public bool IsAllOrNothing => _capability.Handle!.IsAllOrNothing || HasCheckpoint;
 
-    /// <summary>The file as it was committed last; null: it never was.</summary>
+    /// <summary>The file id and size at the last commit, or null if never committed.</summary>
     public (FileId File, ulong Size)? Stored => _draft.Basis.IsStored ? (File, (ulong)_draft.Basis.Length) : null;
 
     public bool HasCheckpoint => _draft.Basis.HasCheckpoint;
 
     public bool IsChanged => _draft.Bytes > 0;
 
-    /// <summary>It has changes that count when its client is gone. After a refusal, a file is not replaced.</summary>
+    /// <summary>Whether there are changes to commit on disconnect. After an error, a file is not replaced.</summary>
     public bool IsKeptUnasked =>
         IsChanged && !IsAllOrNothing && MayCommitEarly && (_failure is null || _draft.Basis.IsStored);
 
-    /// <summary>Before its first commit, a file that must meet a size or a checksum is not complete.</summary>
+    /// <summary>Whether to allow a commit before close. A new file may have to match a size or checksum.</summary>
     private bool MayCommitEarly =>
         _draft.Basis.IsStored || (!IsAllOrNothing && (ulong)Length >= _capability.Content.MinSize);
 
-    /// <summary>A new name shows an empty file at once. Who loses a race for it asks again.</summary>
+    /// <summary>Creates a new name as an empty file immediately. Retries if another writer wins the race.</summary>
     public async Task BeginAsync(CancellationToken cancel)
     {
         if (_draft.Basis.IsStored)
             return;
         if (!_capability.Handle!.IsNew || !MayCommitEarly)
         {
-            _gate.End(await _gate.BeginAsync(_capability, cancel)); // the directory need not wait for this open
+            _gate.End(await _gate.BeginAsync(_capability, cancel)); // The directory can stop waiting.
             return;
         }
         try
@@ -113,14 +112,14 @@ internal sealed class DraftWriter
     public async Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
         await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => Write(bytes, at, now));
 
-    /// <summary>A step has failed before it came here. Gives the first failure.</summary>
+    /// <summary>Records a failure that occurred outside the writer. Returns the first failure.</summary>
     public TransferRefusal Fail(TransferRefusal refusal) => _failure ??= refusal;
 
     /// <summary>
-    /// Commits what was answered, if another writer is about to change some of it. A failure is that writer's, unless
-    /// this draft is damaged.
+    /// Commits the acknowledged changes if another writer is about to overlap them. A failure is returned to that
+    /// writer, unless this draft is damaged.
     /// </summary>
-    /// <param name="end">Behind the last byte; of a new length, the greatest number.</param>
+    /// <param name="end">The exclusive end offset, or <c>long.MaxValue</c> for a length change.</param>
     public async Task<TransferRefusal?> YieldAsync(long start, long end)
     {
         if (_isOver || !_draft.Basis.IsStored || !IsKeptUnasked)
@@ -144,11 +143,11 @@ internal sealed class DraftWriter
             ? Task.FromResult(new TransferOutcome<int>(0, refusal))
             : TransferStep.Run(_reader.ReadAsync(into, at, cancel));
 
-    /// <summary>Null: the changes are in the file, on stable storage.</summary>
+    /// <summary>Commits the changes. Returns null once they are durable.</summary>
     public async Task<TransferRefusal?> SyncAsync() =>
         _failure ?? (IsChanged && MayCommitEarly && !HasCheckpoint ? await StepAsync(CommitAsync) : null);
 
-    /// <summary>Commits; the changes from here on count together, at the checkpoint's end.</summary>
+    /// <summary>Commits, then makes the following changes atomic until the checkpoint ends.</summary>
     public async Task<TransferRefusal?> BeginCheckpointAsync()
     {
         if (HasCheckpoint)
@@ -158,7 +157,7 @@ internal sealed class DraftWriter
         return await SyncAsync() ?? await ChangeAsync(_ => _draft.Rebase(_draft.Basis with { HasCheckpoint = true }));
     }
 
-    /// <param name="counts">False: the file is as it was at the checkpoint's begin.</param>
+    /// <param name="counts">True to commit, false to roll back to the start of the checkpoint.</param>
     public async Task<TransferRefusal?> EndCheckpointAsync(bool counts)
     {
         if (_failure is not null || !HasCheckpoint)
@@ -173,7 +172,7 @@ internal sealed class DraftWriter
         });
     }
 
-    /// <summary>Null: all that was answered is in the file. After a refused write, what came before it is.</summary>
+    /// <summary>Commits all acknowledged writes, even if a later write was rejected. Returns null on success.</summary>
     public async Task<TransferRefusal?> CloseAsync()
     {
         if (_isOver)
@@ -190,9 +189,9 @@ internal sealed class DraftWriter
     public Task AbandonAsync() => EndAsync(keepsDraft: false);
 
     /// <summary>
-    /// The client is gone. Its draft stays, for it may come back; so do changes that can't be committed now.
+    /// Handles a client disconnect. Keeps the draft for a reconnect, and any changes that can't be committed now.
     /// </summary>
-    /// <returns>Why they are not committed; null: they are, or were not to be.</returns>
+    /// <returns>The commit error, or null if it succeeded or none was needed.</returns>
     public async Task<TransferRefusal?> LeaveAsync(Instant since)
     {
         if (_isOver)
@@ -234,8 +233,8 @@ internal sealed class DraftWriter
     }
 
     /// <summary>
-    /// Room for the bytes in the draft, and for its commit. That of a stored file puts whole blocks beside the file and
-    /// then folds them in; that of a whole file can do with the room of its draft.
+    /// Reserves space for the bytes in the draft and for the commit. An update writes whole blocks next to the file
+    /// before merging them, while a whole-file upload can reuse the draft's space.
     /// </summary>
     private bool TryReserve(long at, long bytes)
     {
@@ -246,7 +245,7 @@ internal sealed class DraftWriter
         return bytes == 0 || _draft.Space.TryReserve(bytes + heads + forCommit);
     }
 
-    /// <summary>Blocks of the range but the one in which the write before it has ended.</summary>
+    /// <summary>Counts the blocks of a range, excluding the one in which the previous write ended.</summary>
     private long NewBlocksIn(long at, long bytes)
     {
         var (first, last) = (at / BlockTable.UsualBlockSize, (at + bytes - 1) / BlockTable.UsualBlockSize);
@@ -274,10 +273,10 @@ internal sealed class DraftWriter
             }
         });
 
-    /// <summary>A commit of stripes may read all of the file: its drafts grow with it.</summary>
+    /// <summary>The auto-commit size for an erasure-coded file, whose commit may read the whole file.</summary>
     private long LargeForStripes => _capability.Content.Layout.IsCoded ? _draft.Basis.Length : 0;
 
-    /// <summary>After a failure nobody knows what the draft has: it goes.</summary>
+    /// <summary>Runs a step. A failure discards the draft, since its state is unknown.</summary>
     private async Task<TransferRefusal?> StepAsync(Func<Task> step)
     {
         if (!_isOver && await TransferStep.Run(RunAsync(step)) is { } refusal)
@@ -310,7 +309,7 @@ internal sealed class DraftWriter
         {
             await _reader.DisposeAsync();
             if (keepsDraft && !IsKeptUnasked)
-                _draft.Rebase(_draft.Basis); // its wait begins now
+                _draft.Rebase(_draft.Basis); // Restarts the draft's expiry time.
             else if (!keepsDraft)
                 _draft.Remove();
         }

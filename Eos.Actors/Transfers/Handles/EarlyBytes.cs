@@ -5,8 +5,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Bytes of an upload that have come before their turn. They wait on the disk, so that no client fills the memory. Not
-/// thread-safe.
+/// Buffers an upload's out-of-order data on disk, so that a client can't exhaust memory. Not thread-safe.
 /// </summary>
 internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
 {
@@ -14,10 +13,10 @@ internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
 
     private Draft? _draft;
 
-    /// <summary>Where the first of them begins that ends behind the offset; null: there is none.</summary>
+    /// <summary>Returns the start of the first buffered range that ends after the offset, or null.</summary>
     public long? FindFrom(long at) => _draft?.FindFrom(at)?.Start;
 
-    /// <summary>Null: they are kept.</summary>
+    /// <summary>Buffers the bytes. Returns null on success.</summary>
     public TransferRefusal? Keep(long at, ReadOnlyMemory<byte> bytes) =>
         TransferStep
             .Run(() =>
@@ -32,7 +31,7 @@ internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
             })
             .Refusal;
 
-    /// <summary>Hands on all that follows the offset without a gap. Null: nothing was refused.</summary>
+    /// <summary>Passes the contiguous data from the offset to <c>store</c>. Returns null on success.</summary>
     public async Task<TransferRefusal?> HandOnAsync(long at, Func<ReadOnlyMemory<byte>, Task<TransferRefusal?>> store)
     {
         if (_draft is not { } draft)

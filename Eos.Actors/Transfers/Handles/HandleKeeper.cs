@@ -5,15 +5,15 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Sees to the open files of a node while nobody asks: renews those of clients, and commits those whose clients are
-/// gone when a connection ends, when the node starts, and again and again while something can't be committed.
+/// Maintains a node's open files in the background. Renews their leases, and commits the drafts of disconnected
+/// clients: at disconnect, at node start, and periodically until the commit succeeds.
 /// </summary>
 internal sealed class HandleKeeper : IAsyncDisposable
 {
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>What is not committed by then when the node stops is committed when it starts.</summary>
+    /// <summary>The wait for commits at shutdown. Unfinished ones are retried at the next start.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Task, bool> _leaving = new();
@@ -22,8 +22,8 @@ internal sealed class HandleKeeper : IAsyncDisposable
     private readonly HandleParts _parts;
     private readonly OpenHandles _drafts;
 
-    /// <param name="filesystems">Those of the node; none while it starts. Null: they are not known.</param>
-    /// <param name="resumeTimeout">How long a draft of all or nothing waits for its client.</param>
+    /// <param name="filesystems">Returns the node's filesystems (none during startup). Null disables sweeps.</param>
+    /// <param name="resumeTimeout">How long an all-or-nothing draft waits for its client.</param>
     public HandleKeeper(HandleParts parts, Func<IEnumerable<IFilesystemGate>>? filesystems, TimeSpan resumeTimeout)
     {
         _parts = parts;
@@ -36,11 +36,11 @@ internal sealed class HandleKeeper : IAsyncDisposable
 
     public HandleServer Server { get; }
 
-    /// <summary>Returns when what the last run has left is committed, or that takes too long.</summary>
+    /// <summary>Waits until the drafts of the previous run are committed, or until a timeout.</summary>
     public async Task WaitForRecoveryAsync(CancellationToken cancel) =>
         await _swept.Task.WaitAsync(StartTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>The client is gone. Nobody waits for the commit of a draft.</summary>
+    /// <summary>Handles a client disconnect. A draft is committed in the background.</summary>
     public Task LeaveAsync(FileHandle handle)
     {
         if (handle is not WriteHandle draft)
@@ -88,7 +88,7 @@ internal sealed class HandleKeeper : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_end.IsCancellationRequested)
         {
-            // the node stops
+            // The node is stopping.
         }
         catch (Exception failure) when (failure is DiskFault or EosException or ObjectDisposedException)
         {

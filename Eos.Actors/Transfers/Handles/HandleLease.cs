@@ -4,24 +4,24 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Tells a gateway now and then that a client still has its file open, and hears whether he may still commit. Safe for
-/// concurrent use.
+/// Periodically reports to a gateway that a file is still open, and checks that its client may still commit.
+/// Thread-safe.
 /// </summary>
-/// <param name="current">The capability of the open, and its file.</param>
+/// <param name="current">Returns the capability of the open, and its file.</param>
 internal sealed class HandleLease(HandleParts parts, Func<(Capability Capability, FileId File)> current)
 {
-    /// <summary>What the gateway has said so short a time ago still counts.</summary>
+    /// <summary>How long the gateway's last response stays valid.</summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromMilliseconds(100);
 
     private long _asked = parts.Server.Clock.Now.Nanoseconds;
 
-    /// <summary>The time since the open, or since a gateway was last asked.</summary>
+    /// <summary>The time since the open or the last renewal attempt.</summary>
     public TimeSpan Age => parts.Server.Clock.Now - new Instant(Volatile.Read(ref _asked));
 
-    /// <summary>Before a commit. Null: neither a ban nor the immutable flag is against it.</summary>
+    /// <summary>Checks for a ban or the immutable flag. Returns null if a commit is allowed.</summary>
     public Task<TransferRefusal?> JudgeAsync() => Age < Fresh ? Task.FromResult<TransferRefusal?>(null) : RenewAsync();
 
-    /// <summary>Null also when no gateway answers: the directory has the last word on the commit.</summary>
+    /// <summary>Renews the lease. Returns null even if no gateway responds; the directory decides at commit.</summary>
     public async Task<TransferRefusal?> RenewAsync()
     {
         var (capability, file) = current();
@@ -39,7 +39,7 @@ internal sealed class HandleLease(HandleParts parts, Func<(Capability Capability
         }
         catch (Exception silent) when (silent is EosException or OperationCanceledException)
         {
-            // asked again at the next turn
+            // Retried at the next renewal.
         }
         return null;
     }

@@ -3,9 +3,9 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>What open files need of their node.</summary>
-/// <param name="Pause">Waits so long.</param>
-/// <param name="Timeout">How long a commit is tried again after failures that may pass.</param>
+/// <summary>The dependencies of file handles.</summary>
+/// <param name="Pause">Waits for the given time.</param>
+/// <param name="Timeout">How long a commit is retried after transient failures.</param>
 internal sealed record HandleParts(
     DataServerParts Server,
     TransferSettings Settings,
@@ -16,10 +16,10 @@ internal sealed record HandleParts(
 {
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
 
-    /// <summary>Tells a gateway of a close, by the capability of the open.</summary>
+    /// <summary>Reports a close to a gateway, given the capability of the open.</summary>
     public Func<string, FileId, Task> Closed { get; init; } = (_, _) => Task.CompletedTask;
 
-    /// <summary>Tells a gateway of a close, if it wants to hear. Null: no event of a workflow has failed.</summary>
+    /// <summary>Reports a close to a gateway if required. Returns null unless a workflow event failed.</summary>
     public async Task<TransferRefusal?> TellClosedAsync(Capability opened, FileId file)
     {
         if (opened.Client is not { TellsClose: true } client)
@@ -39,23 +39,23 @@ internal sealed record HandleParts(
     }
 }
 
-/// <summary>Tells a gateway that a file is still open.</summary>
-/// <exception cref="EosException">EPERM: its holder may commit no more.</exception>
+/// <summary>Reports to a gateway that a file is still open.</summary>
+/// <exception cref="EosException">EPERM if the client may no longer commit.</exception>
 internal delegate Task RenewFile(string capability, FileId file, CancellationToken cancel);
 
-/// <summary>Asks a gateway for a capability for the newest generation of an open file.</summary>
-/// <exception cref="EosException">ENOENT: the file is gone.</exception>
+/// <summary>Requests a capability for the newest generation of an open file from a gateway.</summary>
+/// <exception cref="EosException">ENOENT if the file no longer exists.</exception>
 internal delegate Task<string> ReopenFile(Reopening ask, CancellationToken cancel);
 
-/// <param name="Capability">By which the file was opened.</param>
-/// <param name="Modified">Of the changes that are to be committed; null: the file is only to be read.</param>
-/// <param name="NewSize">Of the file that is stored whole if <paramref name="File"/> is not there; null: none.</param>
+/// <param name="Capability">The capability of the original open.</param>
+/// <param name="Modified">The modification time of the changes to commit, or null to only read.</param>
+/// <param name="NewSize">The size to upload if <paramref name="File"/> does not exist, or null for no upload.</param>
 internal sealed record Reopening(string Capability, FileId File, Instant? Modified, ulong? NewSize)
 {
-    /// <summary>The client is gone since then; null: it asks for the commit itself.</summary>
+    /// <summary>When the client disconnected, or null if the client requested the commit.</summary>
     public Instant? GoneSince { get; init; }
 
-    /// <summary>A whole file goes to the filesystems of the open, which reserve no room for it.</summary>
+    /// <summary>Whether a whole file goes to the open's own filesystems without reserving space.</summary>
     public bool IsInPlace { get; init; }
 
     public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);

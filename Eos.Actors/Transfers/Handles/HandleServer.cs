@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Opens files for writing at one data server, for all its ports. The capability says how: the gateway has decided
-/// whether the bytes go through a draft, or straight to their places as an upload or an update.
+/// Opens files for writing for all endpoints of a data server. The gateway's capability determines whether data goes
+/// through a draft, or directly to its locations as an upload or update.
 /// </summary>
 internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
 {
@@ -44,11 +44,11 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         }
     }
 
-    /// <summary>The length with what was answered to other writers of the file.</summary>
+    /// <summary>Returns the file length, including acknowledged writes of other writers.</summary>
     public long LengthOf(FileHandle handle) =>
         handle is WriteHandle ? Math.Max(handle.Length, AnsweredLength(handle.File)) : handle.Length;
 
-    /// <summary>A client has closed a file that it has read. Nobody waits for the event.</summary>
+    /// <summary>Ends a client's read, and reports the close in the background.</summary>
     public void EndRead(Admission from)
     {
         from.Account?.Dispose();
@@ -58,7 +58,7 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
     /// <inheritdoc cref="OpenHandles.AnsweredLength"/>
     public long AnsweredLength(FileId file) => drafts.AnsweredLength(file);
 
-    /// <summary>Tells the gateways of the files that have been open for long.</summary>
+    /// <summary>Renews the leases of long-open files with the gateways.</summary>
     public Task RenewAsync(CancellationToken cancel) =>
         Parallel.ForEachAsync(
             _direct
@@ -90,7 +90,7 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         CancellationToken cancel
     )
     {
-        // The client would go on, and its close would commit only the later part of its changes.
+        // Otherwise the client would continue, and its close would commit only its later changes.
         if (request.HasChanged)
             return new(null, new TransferRefusal(Errno.InputOutput, "changes since the last sync are lost"));
         var (updater, refusal) = await _server.OpenUpdateAsync(to, request.Modified, cancel);
@@ -100,28 +100,28 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
     private void Forget(DirectHandle handle) => _direct.TryRemove(handle, out _);
 }
 
-/// <summary>What a port says of an open for writing.</summary>
-/// <param name="Capability">As it travels.</param>
+/// <summary>An endpoint's request to open a file for writing.</summary>
+/// <param name="Capability">The encoded capability.</param>
 internal sealed record HandleRequest(string Capability)
 {
-    /// <summary>The place in the chain that another server names; null: the head.</summary>
+    /// <summary>The chain position given by another server, or null for the head.</summary>
     public int? Place { get; init; }
 
-    /// <summary>The modification time that another server gives.</summary>
+    /// <summary>The modification time given by another server.</summary>
     public Instant? Modified { get; init; }
 
-    /// <summary>What the client says of the bytes of an upload.</summary>
+    /// <summary>Returns the size and checksums that the client announced.</summary>
     public Func<ChainGrant, UploadChecks> Checks { get; init; } = _ => new UploadChecks(null, []);
 
-    /// <summary>The length at which the file is complete, and committed without a close; null: none.</summary>
+    /// <summary>The length at which the file is committed without a close, or null.</summary>
     public long? Announced { get; init; }
 
-    /// <summary>The port tells the handle's account of its client's calls.</summary>
+    /// <summary>Whether the endpoint reports client calls to the handle's account.</summary>
     public bool TellsCalls { get; init; }
 
-    /// <summary>An upload goes on with the bytes that were noted before this server stopped.</summary>
+    /// <summary>Whether an upload resumes from the bytes saved before a server restart.</summary>
     public bool IsReopening { get; init; }
 
-    /// <summary>The client has changed the file by an earlier connection, and does not send that again.</summary>
+    /// <summary>Whether the client made changes on an earlier connection that it won't resend.</summary>
     public bool HasChanged { get; init; }
 }

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>The handles with drafts at one data server, by their files. Safe for concurrent use.</summary>
+/// <summary>A data server's draft handles, indexed by file. Thread-safe.</summary>
 internal sealed class HandleTable
 {
     private readonly Dictionary<WriteHandle, FileId> _files = [];
@@ -23,7 +23,7 @@ internal sealed class HandleTable
             return _handles.GetValueOrDefault(file, []);
     }
 
-    /// <summary>The other writers of its file.</summary>
+    /// <summary>Returns the other writers of the handle's file.</summary>
     public IEnumerable<WriteHandle> Beside(WriteHandle handle) => Of(handle.File).Where(other => other != handle);
 
     public void Add(WriteHandle handle)
@@ -32,7 +32,7 @@ internal sealed class HandleTable
             _handles[_files[handle] = handle.File] = [.. Of(handle.File), handle];
     }
 
-    /// <summary>One that replaces a file has its number only after a commit.</summary>
+    /// <summary>Reindexes a handle. One that replaces a file gets its file id only after a commit.</summary>
     public void Move(WriteHandle handle)
     {
         lock (_files)

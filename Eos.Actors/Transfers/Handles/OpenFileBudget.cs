@@ -5,32 +5,32 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The descriptors and the memory that the open files of one node may take, at all its ports. A user gets three
-/// quarters of each and a client half, so that others are served. Safe for concurrent use.
+/// Limits the descriptors and memory of a node's open files across all endpoints. One user may take three quarters of
+/// each and one client half, so that others are still served. Thread-safe.
 /// </summary>
 internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
 {
-    /// <summary>What is kept of any open file.</summary>
+    /// <summary>The base memory cost of an open file, in bytes.</summary>
     private const long LeastBytes = 32 << 10;
 
-    /// <summary>Cells of each stripe that are in memory at once.</summary>
+    /// <summary>The number of cells per stripe held in memory.</summary>
     private const long CellsAtOnce = 8;
 
     private readonly Dictionary<object, (long Descriptors, long Bytes)> _taken = [];
 
-    /// <summary>A third of the descriptors of the process, and a quarter of its memory.</summary>
+    /// <summary>The process budget: a third of its descriptors and a quarter of its memory.</summary>
     public static OpenFileBudget OfProcess { get; } = new(ProcessLimits.OpenFiles / 3, ProcessLimits.Memory / 4);
 
-    /// <summary>What is taken is given back when the result is disposed.</summary>
-    /// <param name="capability">Of the open; null: it is none, and will be refused.</param>
-    /// <param name="buffers">Bytes that the port keeps for the file.</param>
-    /// <param name="pins">A reader of stripes has them kept open, with a connection and a block for each.</param>
+    /// <summary>Reserves resources for an open file until the result is disposed.</summary>
+    /// <param name="capability">Null if it is malformed; the open is then rejected later.</param>
+    /// <param name="buffers">The bytes that the endpoint buffers for the file.</param>
+    /// <param name="pins">Whether a reader pins the stripes, costing a connection and a block each.</param>
     /// <exception cref="EosException">
-    /// EDQUOT: the client has too many. Else ENOMEM, for which XRootD's library tries another server.
+    /// EDQUOT at the client's limit; otherwise ENOMEM, which makes XRootD clients try another server.
     /// </exception>
     public IDisposable Take(Capability? capability, object client, long buffers = 0, bool pins = false)
     {
-        // readers of stripes, and writers, have connections to the other places
+        // Writers and stripe readers have connections to the other locations.
         var isAlone = capability is null or { Operation: CapabilityOperation.Read, Content.Layout.IsCoded: false };
         var links = isAlone ? 0 : capability!.Places.Length;
         var cells = capability is { Content.Layout.IsCoded: true, HasDraft: false } ? links * CellsAtOnce : 0;

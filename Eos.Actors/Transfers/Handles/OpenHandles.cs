@@ -5,39 +5,39 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The files that are open to write anywhere at one data server, and the drafts of those whose clients are gone.
+/// Manages a data server's files that are open for random writes, and the drafts of disconnected clients.
 /// </summary>
-/// <param name="resumeTimeout">How long a draft of all or nothing waits for its client.</param>
+/// <param name="resumeTimeout">How long an all-or-nothing draft waits for its client.</param>
 internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
 {
-    /// <summary>How long any other does, and is tried to be committed.</summary>
+    /// <summary>How long an ordinary draft is kept and its commit retried.</summary>
     public static readonly TimeSpan DraftLife = TimeSpan.FromDays(7);
 
-    /// <summary>Each sweep touches the drafts of open files, which so tell when their server has stopped.</summary>
+    /// <summary>The sweep interval. Sweeps touch open drafts, which records when the server last ran.</summary>
     public static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Drafts that somebody works with.</summary>
+    /// <summary>The drafts that are in use.</summary>
     private readonly ConcurrentDictionary<string, bool> _taken = new();
 
     private readonly HandleTable _writers = new();
 
-    /// <summary>Drafts that wait with nothing to commit, and their last change.</summary>
+    /// <summary>The idle drafts with nothing to commit, and their last change time.</summary>
     private readonly ConcurrentDictionary<string, Instant> _settled = new();
 
-    /// <summary>Opens the file, or goes on with the draft of a client that comes back.</summary>
-    /// <param name="isAgain">The client has had it open: without its draft it can't go on.</param>
+    /// <summary>Opens the file, or resumes the draft of a reconnecting client.</summary>
+    /// <param name="isAgain">Whether the client had the file open before, so its draft must exist.</param>
     public Task<TransferOutcome<WriteHandle>> OpenAsync(string capability, bool isAgain, CancellationToken cancel) =>
         TransferStep.Run(FindOrBeginAsync(capability, isAgain, cancel));
 
-    /// <summary>Where the uncommitted bytes of the file's writers end, who all come here; 0: none.</summary>
+    /// <summary>Returns the end of the file's uncommitted writes, or 0. All its writers use this server.</summary>
     public long AnsweredLength(FileId file) =>
         _writers.Of(file).Select(handle => handle.Writer.AnsweredEnd).DefaultIfEmpty().Max();
 
-    /// <summary>Of the handles whose files are longer than what is committed.</summary>
+    /// <summary>Returns the leases of handles whose files exceed their committed length.</summary>
     public IEnumerable<HandleLease> LeasesOfLonger() =>
         _writers.All.Select(handle => handle.Writer).Where(writer => writer.IsLonger).Select(writer => writer.Lease);
 
-    /// <summary>Commits what clients that are gone were answered, and removes what has waited long enough.</summary>
+    /// <summary>Commits the acknowledged writes of disconnected clients, and removes expired drafts.</summary>
     public async Task SweepAsync(IFilesystemGate gate)
     {
         foreach (var (name, changed) in gate.Drafts.List())
@@ -50,7 +50,6 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         }
     }
 
-    /// <summary>The client is gone.</summary>
     public Task LeaveAsync(WriteHandle handle) => LeaveAsync(handle, parts.Server.Clock.Now);
 
     private async Task LeaveAsync(WriteHandle handle, Instant since)
@@ -63,7 +62,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
 
     private async Task<WriteHandle> FindOrBeginAsync(string text, bool isAgain, CancellationToken cancel)
     {
-        // A capability's life limits the time to begin.
+        // Ignore the expiry, which only limits when a new open may begin.
         var (capability, forged) = SignedCapability.Open(text, parts.Server.Keys(), Instant.Epoch);
         if (forged is not null)
             throw new EosException(forged.Why, forged.Text);

@@ -6,10 +6,10 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Changes of a stored file that count together: one request, or a copier that goes on with a file. They are made to
-/// the generation of the open, and fail if another writer commits first.
+/// An atomic update of a stored file, by one request or a resumed copy. It is based on the generation that was opened,
+/// and fails if another writer commits first.
 /// </summary>
-/// <param name="announced">How long a copier says that the file will be; null: nobody says.</param>
+/// <param name="announced">The final length announced by the client, or null.</param>
 internal sealed class UpdateHandle(
     HandleParts parts,
     Admission to,

@@ -5,10 +5,10 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>A whole file that comes from its first byte to its last.</summary>
+/// <summary>A sequential upload of a whole file.</summary>
 /// <remarks>
-/// The writer takes bytes in order. Clients have several pieces on their way at once, and send one again that arrived
-/// damaged: the pieces behind it are kept until then.
+/// The writer needs bytes in order, but clients have several chunks in flight and resend corrupted ones. Later chunks
+/// are buffered until the gap is filled.
 /// </remarks>
 internal sealed class UploadHandle(
     HandleParts parts,
@@ -24,7 +24,7 @@ internal sealed class UploadHandle(
     private EarlyBytes? _early;
     private bool _hasWritten;
 
-    /// <summary>Bytes below were there when the client came back after its connection had broken.</summary>
+    /// <summary>The file length when the client reconnected. Bytes below it may be resent.</summary>
     private long _resumedAt = writer.Length;
 
     private FolderShelf Shelf => new(_to.Gate.Disk) { IsAttached = true };
@@ -96,7 +96,7 @@ internal sealed class UploadHandle(
             return new TransferRefusal(Errno.Invalid, $"bytes {Length} to {behind - 1} have not come");
         if (Length == 0 && _announced > 0)
             return new TransferRefusal(Errno.Invalid, $"none of {_announced} bytes have come");
-        // Without a length, only a further write shows where the client is.
+        // Without an announced length, only a further write shows the client's position.
         return _isReopened && (_announced is null ? !_hasWritten : Length < _announced)
             ? new TransferRefusal(Errno.InputOutput, $"the upload was interrupted: bytes from {Length} on may be lost")
             : null;

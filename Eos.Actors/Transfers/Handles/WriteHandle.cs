@@ -5,15 +5,15 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// A file that a client has open to write anywhere. Of two writers that change the same byte, the one that was answered
-/// later wins: before a change is taken, the others commit what they have of its range. So steps come from several
-/// clients, and take turns.
+/// A file that is open for random writes. If two writers change the same byte, the one acknowledged later wins: before
+/// a change is accepted, other writers commit their overlapping changes. Operations can therefore come from several
+/// clients, and are serialized.
 /// </summary>
 internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeSpan clientTimeout) : FileHandle
 {
     private Task _lastTurn = Task.CompletedTask;
 
-    /// <summary>Others read its state, and leave its steps to this handle.</summary>
+    /// <summary>The draft writer. Others may read its state, but must change it through this handle.</summary>
     public DraftWriter Writer => writer;
 
     public override FileId File => writer.File;
@@ -75,7 +75,7 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
         return read;
     }
 
-    /// <summary>Once begun, a commit goes on also when its client is gone.</summary>
+    /// <summary>Commits the changes. A started commit continues even if the client disconnects.</summary>
     public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => InTurnAsync(writer.SyncAsync);
 
     /// <inheritdoc cref="SyncAsync"/>

@@ -3,12 +3,12 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Writes a replica or stripe that is made from others. Large background work pauses for users.</summary>
+/// <summary>Writes a replica or stripe built from other copies. Large background jobs yield to client I/O.</summary>
 internal static class Copier
 {
-    /// <summary>The copy is on stable storage when it returns; after a failure nothing is left of it.</summary>
-    /// <param name="parts">Its bytes, in order, with the holes that their source knows.</param>
-    /// <param name="finish">Gives the record of so many bytes with that checksum, or throws if they are wrong.</param>
+    /// <summary>Stores the copy durably. A failure leaves nothing on disk.</summary>
+    /// <param name="parts">The data in order, with the holes that the source reports.</param>
+    /// <param name="finish">Creates the record for a size and checksum, or throws if they are wrong.</param>
     public static async Task<ReplicaRecord> StoreAsync(
         IFilesystemGate gate,
         RestoreJob job,
@@ -20,7 +20,7 @@ internal static class Copier
         var capability = job.Grant.Capability;
         OverwriteGuard.Check(gate, capability);
 
-        // The first part names the holes, which need no free space.
+        // The first part lists the holes, which need no free space.
         await using var source = parts.GetAsyncEnumerator();
         var hasPart = await source.MoveNextAsync();
         var stored = hasPart ? expected.Length - source.Current.Holes.BytesSavedIn(expected.Length) : 0;
@@ -41,7 +41,7 @@ internal static class Copier
             if (!capability.IsBackground || !job.IsLarge)
                 continue;
             if (gate.Meter.Throttle.IsDue(since))
-                upload.Sync(); // the pause follows the disk's time, and a user's sync finds no backlog
+                upload.Sync(); // Makes the pause reflect disk time, and spares client syncs a backlog.
             since = await gate.Meter.Throttle.YieldAsync(since, job.Cancel);
         }
 
@@ -54,9 +54,9 @@ internal static class Copier
         return record;
     }
 
-    /// <summary>Parts may end anywhere, so a hole is made when all its zeros have arrived.</summary>
-    /// <param name="inHole">The zeros before the offset that are not written yet.</param>
-    /// <returns>The same after these bytes.</returns>
+    /// <summary>Writes data, making a hole only once all its zeros have arrived, as parts end anywhere.</summary>
+    /// <param name="inHole">The number of unwritten zeros before the offset.</param>
+    /// <returns>The new number of unwritten zeros.</returns>
     private static int WriteSparse(IResumableUpload to, ReadOnlySpan<byte> bytes, long at, BlockHoles holes, int inHole)
     {
         while (!bytes.IsEmpty)

@@ -3,26 +3,26 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Has the small copies that services make on one filesystem wait for each other, so that they share the sync of their
-/// pack and the commit of their directory. Safe for concurrent use.
+/// Batches the small copies that services make on one filesystem, so that they share one pack sync and one directory
+/// commit. Thread-safe.
 /// </summary>
-/// <param name="pause">Ends after the time that it is given.</param>
+/// <param name="pause">Waits for the given time.</param>
 internal sealed class CopyGathering(Throttle throttle, Func<TimeSpan, Task> pause)
 {
-    /// <summary>About what the copies of a batch take to come from their sources.</summary>
+    /// <summary>Roughly the time that a batch's copies take to arrive from their sources.</summary>
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
     private Group? _open;
 
-    /// <summary>The group that a copy is in, once it has its bytes.</summary>
+    /// <summary>Returns the current batch, for a copy that has received its data.</summary>
     public Group Join()
     {
         lock (_lock)
             return _open is { Gathered.IsCompleted: false } ? _open : _open = new Group(throttle, pause(Wait));
     }
 
-    /// <summary>Copies that are stored together.</summary>
+    /// <summary>A batch of copies that are stored together.</summary>
     public sealed class Group
     {
         private readonly Lazy<Task> _pause;
@@ -36,7 +36,7 @@ internal sealed class CopyGathering(Throttle throttle, Func<TimeSpan, Task> paus
 
         public Task Gathered { get; }
 
-        /// <summary>Their work counts once, and all pause for it while users are there.</summary>
+        /// <summary>Yields to client I/O once for the whole batch.</summary>
         public Task YieldAsync() => _pause.Value;
 
         private async Task GatherAsync(Task wait)

@@ -5,16 +5,14 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Stores the bytes of a file again, in another layout and under the same number: this server reads them as it would
-/// for
-/// a client, and writes them as the head of the new places. They must have the checksum that the file has, also if
-/// it gets another.
+/// Rewrites a file in another layout under the same id. This server reads the file as for a client, and writes it as
+/// the head of the new locations. The data must match the file's current checksum, even if the checksum type changes.
 /// </summary>
 internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, TransferSettings settings)
 {
-    /// <param name="job">With a capability to read the file; this filesystem may have it or not.</param>
-    /// <param name="to">A capability to write; this filesystem is the head.</param>
-    /// <exception cref="EosException">Nothing has changed.</exception>
+    /// <param name="job">Holds a read capability. The file need not be on this filesystem.</param>
+    /// <param name="to">A write capability with this filesystem as the head.</param>
+    /// <exception cref="EosException">The conversion failed and nothing changed.</exception>
     public async Task ConvertAsync(RestoreJob job, ChainGrant to)
     {
         var from = job.Grant;

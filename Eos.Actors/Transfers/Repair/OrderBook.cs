@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The answered orders of one filesystem: who waits for each, and the results of the last ones. A large file takes
-/// longer than a request may wait, and the repetition of the request must not start the work again.
+/// Tracks a filesystem's pending orders, their senders and recent results. A large file takes longer than the request
+/// timeout, and a retried request must not restart the work.
 /// </summary>
 internal sealed class OrderBook
 {
@@ -19,7 +19,7 @@ internal sealed class OrderBook
 
     public bool IsEmpty => _pending.Count == 0;
 
-    /// <summary>Answers a repetition, or the order of an earlier master. False: the order is new.</summary>
+    /// <summary>Replies to a repeated order or one from a former master. Returns false if the order is new.</summary>
     public bool Answer(ReplicaOrder order, Capability capability, IActorRef asker, Instant now)
     {
         if (order.Token != 0 && order.Token < _token)
@@ -42,7 +42,7 @@ internal sealed class OrderBook
         return true;
     }
 
-    /// <returns>Ends the work when the order is given up.</returns>
+    /// <returns>A token that is canceled when the order is abandoned.</returns>
     public CancellationToken Add(ReplicaOrder order, Capability capability, IActorRef asker, Instant now)
     {
         var pending = new Pending(order, asker, now, new CancellationTokenSource());
@@ -50,7 +50,7 @@ internal sealed class OrderBook
         return pending.Stop.Token;
     }
 
-    /// <summary>What was given up has no result: a late repetition starts it again.</summary>
+    /// <summary>Completes an order. An abandoned one has no result, so a late retry starts it again.</summary>
     public void End(Capability capability, ReplicaOrder order, OrderResult? result)
     {
         var key = KeyOf(order, capability);
@@ -68,7 +68,7 @@ internal sealed class OrderBook
             _results.Remove(_oldestFirst.Dequeue());
     }
 
-    /// <summary>Gives up the orders whose leases are over, and those of earlier masters.</summary>
+    /// <summary>Cancels orders whose lease has expired or that came from a former master.</summary>
     public void Expire(Instant now)
     {
         foreach (var (order, _, heard, stop) in _pending.Values.ToList())

@@ -7,10 +7,10 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Compares replicas and makes bad or missing ones again, a few at a time. Child `restorer` of the filesystem's actor,
-/// in memory only: what is lost with the process is asked for again by whoever meets it. A queue that is full takes
-/// nothing more. What is refused for the moment (the filesystem boots, or still deletes the replica that was there
-/// before) is tried again.
+/// Verifies replicas and rebuilds bad or missing ones, a few at a time, as the filesystem actor's child
+/// <c>restorer</c>. Jobs are kept only in memory; lost ones are requested again when the problem recurs. A full queue
+/// drops new jobs. Transient failures, such as a booting filesystem or a pending deletion of the old replica, are
+/// retried.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RestoreActor : ReceiveActor, IWithTimers
@@ -22,7 +22,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private readonly HashSet<(FileId, RestoreTask)> _known = [];
     private readonly List<(FileId File, IActorRef Endpoint)> _askers = [];
 
-    /// <summary>A finding that comes during a repair may be about what that has stored.</summary>
+    /// <summary>Findings that arrived during a repair. They may concern the new copy.</summary>
     private readonly Dictionary<FileId, FilesystemProtocol.FoundBad> _foundMeanwhile = [];
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
@@ -74,7 +74,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <param name="peers">The actor's own: it ends with it.</param>
+    /// <param name="peers">Owned by the actor, and disposed when it stops.</param>
     public static Props Props(ActorGate gate, IPeers peers, RestoreSettings settings, TransferSettings transfers) =>
         Akka.Actor.Props.Create(() => new RestoreActor(gate, peers, settings, transfers));
 
@@ -111,7 +111,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             return;
         }
 
-        // an order that finds the queue full is repeated
+        // If the queue is full, drop the order; the sender retries.
         var now = BootClock.Instance.Now;
         if (_orders.Answer(order, job.Grant.Capability, Sender, now) || _queue.Waiting >= _settings.Waiting)
             return;
@@ -159,7 +159,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         StartNext();
     }
 
-    /// <summary>The job has come just before: if it is not known, it has ended or was not taken.</summary>
+    /// <summary>Replies when the just-requested repair ends, or at once if it has ended or was dropped.</summary>
     private void AnswerWhenHealed(FileId file)
     {
         if (_known.Contains((file, RestoreTask.Heal)))
@@ -187,7 +187,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
     private async Task<RestoreEnd> RunAsync(RestoreJob job)
     {
-        // disks are not looked at in the actor's turn
+        // Yield, so that disk I/O does not block the actor.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var end = await _work.RunAsync(job);
         return end.Correction is { } correction && await _gate.CorrectAsync(correction) is { } refusal
@@ -210,7 +210,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             );
         else
         {
-            // what a command finds counts as a scanner's finding does
+            // Treat a fault found by a command like a scanner finding.
             if (job is { Task: RestoreTask.Heal, Order.Token: 0 } && x.Verdict.Kind is { } fault)
                 Context.Parent.Tell(new FilesystemProtocol.ScanFound(job.File, fault));
             if (x.LeavesGoodReplica)
@@ -243,7 +243,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new FilesystemProtocol.FoundBad(x.Job.Grant, fault) { IsAwaited = true });
     }
 
-    /// <summary>A stripe without a record is made as the one that seems missing: the master checks that.</summary>
+    /// <summary>Has the master check a stripe that had no record, since its index was inferred.</summary>
     private void ReportGuess(RestoreEnd x)
     {
         if (x is { Job.IsStripe: true, Outcome: RestoreOutcome.Made, Verdict.Stripe: null })

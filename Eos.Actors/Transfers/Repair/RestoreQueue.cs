@@ -3,14 +3,14 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Which jobs of a filesystem run next. Jobs that read and jobs that write each have their own room, so that neither
-/// waits for the other. A file is written by one job at a time.
+/// Schedules a filesystem's jobs. Reading and writing jobs have separate limits, so neither waits for the other. Only
+/// one job writes a file at a time.
 /// </summary>
-/// <param name="inFlight">Jobs of large files in each room.</param>
+/// <param name="inFlight">The max number of large-file jobs of each kind.</param>
 internal sealed class RestoreQueue(int inFlight)
 {
     /// <summary>
-    /// Small files wait for syncs and answers, not for the disk: so many take the room of a large one.
+    /// The small-file jobs that count as one large job. They wait for syncs and replies, not the disk.
     /// </summary>
     private const int SmallOfLarge = 16;
 
@@ -22,7 +22,7 @@ internal sealed class RestoreQueue(int inFlight)
 
     public int Waiting => _readers.Count + _writers.Count;
 
-    /// <summary>A repair goes first: its file is in danger, and a user may wait for it.</summary>
+    /// <summary>Queues a job. Repairs go first, since the file is at risk and a user may be waiting.</summary>
     public void Add(RestoreJob job)
     {
         if (job.Task == RestoreTask.Heal)
@@ -31,7 +31,7 @@ internal sealed class RestoreQueue(int inFlight)
             (Writes(job) ? _writers : _readers).AddLast(job);
     }
 
-    /// <summary>A job that may start; it runs until <see cref="End"/>. Null: there is none.</summary>
+    /// <summary>Returns a job to start, or null. The job counts as running until <see cref="End"/>.</summary>
     public RestoreJob? Start()
     {
         if (_reading < inFlight * SmallOfLarge && _readers.First is { Value: var reader })
@@ -65,7 +65,7 @@ internal sealed class RestoreQueue(int inFlight)
         _written.Remove(job.File);
     }
 
-    /// <summary>Repairs have room of their own beside background work, which may be slowed down.</summary>
+    /// <summary>Checks the write limit. Repairs have extra capacity, since background work may be throttled.</summary>
     private bool HasRoomFor(RestoreJob writer) =>
         _writing < (writer.Task == RestoreTask.Heal ? 2 : 1) * inFlight * SmallOfLarge;
 

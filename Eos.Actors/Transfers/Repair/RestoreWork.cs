@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Does one job of a filesystem's restorer, and says how it has ended.</summary>
+/// <summary>Runs one verification or repair job on a filesystem, and returns its outcome.</summary>
 internal sealed class RestoreWork(
     IFilesystemGate gate,
     IPeers peers,
@@ -15,10 +15,10 @@ internal sealed class RestoreWork(
     private readonly FileConverter _converter = new(gate, peers, transfers);
     private readonly OpSource _ops = OpSource.Fresh();
 
-    /// <summary>Null: each copy is stored at once.</summary>
+    /// <summary>Batches small copies. If null, each is stored immediately.</summary>
     public CopyGathering? Gathering { get; init; }
 
-    /// <summary>Null: a capability can't be read.</summary>
+    /// <summary>Returns null if a capability is malformed.</summary>
     public RestoreJob? JobOf(RestoreTask task, string source, string target = "")
     {
         if (SignedCapability.Peek(source) is not { Places.IsEmpty: false } from)
@@ -144,13 +144,13 @@ internal sealed class RestoreWork(
         }
     }
 
-    /// <summary>A service hears every refusal at once, and decides by itself when to try again.</summary>
+    /// <summary>Maps an error to an outcome. Services get all errors immediately and retry on their own.</summary>
     private RestoreOutcome OutcomeOf(RestoreJob job, Errno why) =>
         why switch
         {
             _ when job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
-            Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // the directory has no such file
-            Errno.Exists when job.IsStripe => RestoreOutcome.Good, // somebody else has made the last missing one
+            Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // The file was removed.
+            Errno.Exists when job.IsStripe => RestoreOutcome.Good, // Another job rebuilt the last missing stripe.
             Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < settings.Tries => RestoreOutcome.NotNow,
             _ => RestoreOutcome.Failed,
         };
@@ -169,7 +169,7 @@ internal enum RestoreOutcome
 
 internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
 {
-    /// <summary>The filesystem has a good replica now, whatever was found before. A rebuild stores elsewhere.</summary>
+    /// <summary>Whether the local replica is now good, despite earlier findings. A rebuild writes elsewhere.</summary>
     public bool LeavesGoodReplica =>
         Outcome is RestoreOutcome.Made or RestoreOutcome.Good
         && Job is { Task: RestoreTask.Heal or RestoreTask.Attach, Order: not { Kind: OrderKind.Rebuild } };
@@ -180,7 +180,7 @@ internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
 
     public FstProtocol.CorrectFile? Correction { get; init; }
 
-    /// <summary>Null: it was given up.</summary>
+    /// <summary>Returns null if the job was abandoned.</summary>
     public OrderResult? ResultOf(ReplicaOrder order) =>
         this switch
         {

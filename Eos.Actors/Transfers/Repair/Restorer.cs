@@ -6,68 +6,68 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>What is to be done about one replica. The capability for reading says what its bytes must be.</summary>
-/// <param name="Replaces">Of an attachment: the place that the new replica takes over.</param>
-/// <param name="Tries">How often it was refused for the moment.</param>
+/// <summary>A task for one replica. The read capability specifies the expected contents.</summary>
+/// <param name="Replaces">For an attach: the filesystem that the new replica replaces.</param>
+/// <param name="Tries">The number of transient failures so far.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replaces, int Tries = 0)
 {
-    /// <summary>Of a verification: what of the bytes that are found counts from now on.</summary>
+    /// <summary>For a verification: the values to adopt from the stored data.</summary>
     public FstProtocol.Correction Corrects { get; init; }
 
-    /// <summary>Of an attachment: which of the missing stripes is meant, from 0.</summary>
+    /// <summary>For an attach: the zero-based index among the missing stripes.</summary>
     public int Ordinal { get; init; }
 
-    /// <summary>Of a verification: bytes a second at most; 0: as fast as it goes.</summary>
+    /// <summary>For a verification: the max bytes per second, or 0 for no limit.</summary>
     public ulong Rate { get; init; }
 
-    /// <summary>Of a conversion: a capability to write the file.</summary>
+    /// <summary>For a conversion: the write capability.</summary>
     public ChainGrant? Target { get; init; }
 
-    /// <summary>The order that waits for the result; null: nobody does.</summary>
+    /// <summary>The order that awaits the result, or null.</summary>
     internal ReplicaOrder? Order { get; init; }
 
-    /// <summary>Ends the work when its order is given up.</summary>
+    /// <summary>Canceled when the order is abandoned.</summary>
     internal CancellationToken Cancel { get; init; }
 
-    /// <summary>Is awaited before the copy is stored; null: it is stored at once.</summary>
+    /// <summary>If set, awaited before the copy is stored, for batching.</summary>
     internal Func<Task>? Gather { get; init; }
 
     public FileId File => Grant.Capability.File;
 
-    /// <summary>What is to be made is a stripe, not all of the file.</summary>
+    /// <summary>Whether the job creates a stripe rather than a replica.</summary>
     public bool IsStripe => Grant.Capability.Content.Layout.IsCoded;
 
-    /// <summary>Its time goes into moving bytes. A small file waits for syncs and answers instead.</summary>
+    /// <summary>Whether data transfer dominates the job's time, rather than syncs and replies.</summary>
     internal bool IsLarge => Grant.Capability.Content.Size is not < (4 << 20);
 }
 
-/// <summary>Append only.</summary>
+/// <summary>The kind of restore job. Append only.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RestoreTask
 {
-    /// <summary>A replica that was found bad is to be made good.</summary>
+    /// <summary>Repairs a bad replica.</summary>
     Heal = 1,
 
-    /// <summary>A further replica is wanted.</summary>
+    /// <summary>Adds a replica.</summary>
     Attach = 2,
 
-    /// <summary>See whether the replica is there.</summary>
+    /// <summary>Checks that the replica exists.</summary>
     Look = 3,
 
-    /// <summary>See whether all its bytes are right.</summary>
+    /// <summary>Verifies all of the replica's data.</summary>
     Verify = 4,
 
-    /// <summary>What its bytes are counts from now on.</summary>
+    /// <summary>Adopts the replica's actual size or checksum.</summary>
     Correct = 5,
 
-    /// <summary>The file is to be stored in another layout.</summary>
+    /// <summary>Converts the file to another layout.</summary>
     Convert = 6,
 }
 
 /// <summary>
-/// Compares replicas of one filesystem with what they must be, and makes them from replicas of others. Failures that
-/// may happen are <see cref="EosException"/>.
+/// Verifies a filesystem's replicas and rebuilds them from other filesystems. Expected failures throw
+/// <see cref="EosException"/>.
 /// </summary>
 internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 {
@@ -75,11 +75,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
     private readonly StripeMaker _stripes = new(gate, peers);
 
-    /// <summary>What is wrong with this filesystem's replica; null: nothing.</summary>
+    /// <summary>Returns the local replica's fault, or null if it is good.</summary>
     public async Task<ReplicaFault?> ExamineAsync(Capability capability, bool whole, ulong rate = 0) =>
         (await JudgeAsync(capability, whole, rate, CancellationToken.None)).Kind;
 
-    /// <summary>The same in detail.</summary>
+    /// <summary>Checks the local replica and returns a detailed result.</summary>
     public async Task<CopyVerdict> JudgeAsync(Capability capability, bool whole, ulong rate, CancellationToken cancel)
     {
         int? stripe = null;
@@ -102,7 +102,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
         catch (DiskFault fault) when (fault.Why == Errno.NoEntry)
         {
-            // After a restore, a missing replica may be given up, but not one that is newer than the metadata.
+            // After a metadata restore, a missing replica may be dropped, but not one newer than the metadata.
             var isNewer = OverwriteGuard.Forbids(gate.Disk, capability);
             return Verdict(isNewer ? CopyFault.NamespaceChecksum : CopyFault.Missing);
         }
@@ -115,13 +115,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             new(capability.Content.Layout.IsCoded && fault > CopyFault.Missing ? CopyFault.Stripe : fault, stripe);
     }
 
-    /// <summary>Whether all bytes are what their own record says.</summary>
+    /// <summary>Checks whether the data matches its own record.</summary>
     public async Task<bool> IsIntactAsync(IStoredBytes stored, CancellationToken cancel) =>
         (ulong)stored.Length == stored.Head.Size && await FaultOfBytesAsync(stored, 0, cancel) == CopyFault.None;
 
-    /// <summary>
-    /// Reads what is there, writes its record again, and says what the directory is to be told; null: nothing.
-    /// </summary>
+    /// <summary>Rewrites the record from the actual data. Returns the correction for the directory, or null.</summary>
     public async Task<FstProtocol.CorrectFile?> CorrectAsync(RestoreJob job, OpId op)
     {
         var capability = job.Grant.Capability;
@@ -149,11 +147,10 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>
-    /// Makes the replica from the first of the others that has the right bytes, or the stripe from the others, and lets
-    /// the directory know. EIO with the last reason when they do not give it, and the disk's errno when it does not
-    /// store it.
+    /// Rebuilds the replica from the first good copy, or the stripe from the other stripes, and notifies the directory.
+    /// Fails with EIO and the last error if no source works, or with the disk's errno if the write fails.
     /// </summary>
-    /// <param name="fault">What <see cref="ExamineAsync"/> has found.</param>
+    /// <param name="fault">The result of <see cref="ExamineAsync"/>.</param>
     public Task MakeAsync(RestoreJob job, ReplicaFault? fault) => AttachAsync(gate, job, () =>
         {
             var capability = job.Grant.Capability;
@@ -164,14 +161,14 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             return job.IsStripe ? MakeStripeAsync(job) : FetchAsync(job);
         });
 
-    /// <summary>The bytes are here already: the directory is told.</summary>
+    /// <summary>Registers an existing local copy with the directory.</summary>
     public Task AttachAsync(RestoreJob job) => AttachAsync(gate, job, () =>
         {
             using var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open);
             return Task.FromResult(stored.Record);
         });
 
-    /// <summary>Nothing can be stored under an open that is not settled.</summary>
+    /// <summary>Settles an open, since nothing can be stored under an unsettled one.</summary>
     private void Settle(FileId file, OpenId open)
     {
         try
@@ -180,11 +177,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
         catch (DiskFault fault) when (fault.Why == Errno.NoEntry)
         {
-            gate.Disk.Discard(file, open); // an update of bytes that are gone can never be folded
+            gate.Disk.Discard(file, open); // An update of missing data can never be merged.
         }
     }
 
-    /// <summary>The disk is touched only within the transfer, of which a file has one at a time.</summary>
+    /// <summary>Writes to disk within a transfer, which is exclusive per file, and commits the result.</summary>
     public static async Task AttachAsync(IFilesystemGate gate, RestoreJob job, Func<Task<ReplicaRecord>> store)
     {
         var restore = job.Grant.Capability with { Operation = CapabilityOperation.Restore };
@@ -214,7 +211,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         );
     }
 
-    /// <summary>The directory knows the file only, and is told of that.</summary>
+    /// <summary>Rebuilds a stripe and returns the file's record, as directories have no stripe records.</summary>
     private async Task<ReplicaRecord> MakeStripeAsync(RestoreJob job)
     {
         var content = job.Grant.Capability.Content;
@@ -222,7 +219,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         return stripe with { Size = content.Size ?? 0, Checksum = content.Checksum, Stripe = null };
     }
 
-    /// <summary>An earlier try has left complete bytes here, and the directory does not count them.</summary>
+    /// <summary>Checks whether an earlier attempt left a complete copy that the directory does not list.</summary>
     private bool HasLeftover(Capability c) => !c.Locations.Contains(gate.Id) && gate.Disk.IsUnsettled(c.File, c.Open);
 
     private async Task<ReplicaRecord> FetchAsync(RestoreJob job)
@@ -239,7 +236,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             catch (PeerFault failure)
             {
                 last = new EosException(Errno.InputOutput, failure.Message);
-                hasDamagedSource |= failure.Why != Errno.NoEntry; // damage behind the first bytes ends the connection
+                hasDamagedSource |= failure.Why != Errno.NoEntry; // Damage after the first bytes breaks the connection.
             }
         }
 
@@ -247,7 +244,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         return salvaged ?? await RecordBareAsync(job) ?? throw last;
     }
 
-    /// <summary>Replicas that are damaged in different blocks give the file together. Null: they do not.</summary>
+    /// <summary>Combines replicas that are damaged in different blocks. Returns null if that fails.</summary>
     private async Task<ReplicaRecord?> SalvageAsync(RestoreJob job)
     {
         using var bytes = new SalvagedBytes(gate, peers, job.Grant);
@@ -261,7 +258,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
     }
 
-    /// <summary>Where only the record is lost, the namespace's checksum vouches for the bytes, or null.</summary>
+    /// <summary>Recreates a lost record if the local data has the namespace's checksum, or returns null.</summary>
     private async Task<ReplicaRecord?> RecordBareAsync(RestoreJob job)
     {
         if (
@@ -344,7 +341,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         return content.Size != stored.Record.Size ? CopyFault.NamespaceSize : CopyFault.NamespaceChecksum;
     }
 
-    /// <summary>Bytes without a checksum of their own still have those of their blocks.</summary>
+    /// <summary>Verifies the file checksum and the block checksums, which exist even without a file checksum.</summary>
     private async Task<CopyFault> FaultOfBytesAsync(IStoredBytes stored, ulong rate, CancellationToken cancel)
     {
         var (sum, blocks) = await BlockSums.ReadAsync(stored, gate.Meter, new Pacer(rate, Burst), cancel);
@@ -354,17 +351,17 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     }
 }
 
-/// <summary>What a filesystem has found of its replica or stripe.</summary>
-/// <param name="Stripe">Which stripe its record names.</param>
+/// <summary>The result of checking a local replica or stripe.</summary>
+/// <param name="Stripe">The stripe index in its record.</param>
 internal readonly record struct CopyVerdict(CopyFault Fault, int? Stripe)
 {
-    /// <summary>Bytes that lie there; 0 also if they can't be read.</summary>
+    /// <summary>The stored length in bytes, or 0 if unreadable.</summary>
     public ulong Length { get; init; }
 
     /// <inheritdoc cref="OrderResult.HoleBytes"/>
     public ulong HoleBytes { get; init; }
 
-    /// <summary>Null: it is good.</summary>
+    /// <summary>The fault category, or null if the copy is good.</summary>
     public ReplicaFault? Kind =>
         Fault switch
         {

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// A file that no replica has whole, as a source of a repair. Each block comes from the first replica that can read it,
-/// starting with the damaged one on this disk. The repair compares the result with the checksum of the file.
+/// A repair source for a file with no intact replica. Each block comes from the first replica that can read it,
+/// starting with the damaged local one. The repair verifies the result with the file checksum.
 /// </summary>
 internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGrant here) : IPeerBytes
 {
@@ -39,7 +39,7 @@ internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGra
         }
         catch (DiskFault)
         {
-            return null; // the other replicas may have all blocks
+            return null; // The other replicas may have all blocks.
         }
     }
 

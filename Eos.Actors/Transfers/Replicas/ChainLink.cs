@@ -6,9 +6,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The way from one data server of an upload to the next: bytes go out while they come in, a few blocks ahead at most,
-/// so that the slower of disk and link sets the pace for all. What goes wrong there is thrown here as
-/// <see cref="PeerFault"/>.
+/// Streams an upload to the next data server as it arrives. Only a few blocks are buffered, so the slower of disk and
+/// network sets the pace for the chain. Remote failures throw <see cref="PeerFault"/>.
 /// </summary>
 internal sealed class ChainLink : IAsyncDisposable
 {
@@ -21,7 +20,7 @@ internal sealed class ChainLink : IAsyncDisposable
     private readonly ChainGrant _next;
     private readonly TimeSpan _answerTimeout;
 
-    /// <summary>Nobody waits for the next server any more.</summary>
+    /// <summary>Whether the link was disposed locally.</summary>
     private volatile bool _isClosed;
 
     private ChainLink(IPeers peers, ChainGrant next, ulong? size, Instant modified, TransferSettings settings)
@@ -38,7 +37,7 @@ internal sealed class ChainLink : IAsyncDisposable
         _answer = RunAsync(peers, next, size, modified);
     }
 
-    /// <summary>Opens the way to that place. Returns when it, and all behind it, take bytes.</summary>
+    /// <summary>Opens a link to a location. Completes when it and all later locations are ready for data.</summary>
     public static async Task<ChainLink> OpenToAsync(
         IPeers peers,
         ChainGrant place,
@@ -51,7 +50,7 @@ internal sealed class ChainLink : IAsyncDisposable
         try
         {
             await await Task.WhenAny(link._taken.Task, link._answer);
-            await Task.Yield(); // not within the sender's call
+            await Task.Yield(); // Don't continue inside the sender's call.
             return link;
         }
         catch
@@ -63,14 +62,14 @@ internal sealed class ChainLink : IAsyncDisposable
 
     public void Write(ReadOnlySpan<byte> piece) => _pipe.Writer.Write(piece);
 
-    /// <summary>Waits while the next server is behind.</summary>
+    /// <summary>Waits while the buffer for the next server is full.</summary>
     public async ValueTask FlushAsync(CancellationToken cancel)
     {
         if ((await _pipe.Writer.FlushAsync(cancel)).IsCompleted)
             await EndedEarlyAsync();
     }
 
-    /// <summary>These are all bytes. The answer is not waited for yet.</summary>
+    /// <summary>Sends the complete data, without waiting for the response.</summary>
     public async Task SendAllAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
     {
         Write(bytes.Span);
@@ -78,7 +77,7 @@ internal sealed class ChainLink : IAsyncDisposable
         await _pipe.Writer.CompleteAsync();
     }
 
-    /// <summary>There are no more bytes; the answer comes when they are on stable storage there.</summary>
+    /// <summary>Ends the data, and waits until the next server has stored it durably.</summary>
     public async Task<PeerReplica> FinishAsync()
     {
         await _pipe.Writer.CompleteAsync();
@@ -97,7 +96,7 @@ internal sealed class ChainLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Breaks the connection unless the transfer is over: the next server then leaves nothing.</summary>
+    /// <summary>Aborts an unfinished transfer, which makes the next server discard its data.</summary>
     public async ValueTask DisposeAsync()
     {
         _isClosed = true;
@@ -132,7 +131,7 @@ internal sealed class ChainLink : IAsyncDisposable
         }
         finally
         {
-            await _pipe.Reader.CompleteAsync(); // a writer that waits goes on and finds out
+            await _pipe.Reader.CompleteAsync(); // Unblocks a waiting writer, which then sees the result.
         }
     }
 
@@ -143,7 +142,7 @@ internal sealed class ChainLink : IAsyncDisposable
         {
             var read = await _pipe.Reader.ReadAsync(cancel);
 
-            // ends the whole transfer: not every stream heeds the token of a write
+            // Cancel the whole transfer on timeout, since not every stream honors a write's token.
             _broken.CancelAfter(timeout);
             foreach (var piece in read.Buffer)
                 await stream.WriteAsync(piece, cancel);

@@ -4,12 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>
-/// The way from a place of an upload to the places that get their bytes from it. Failures are <see cref="PeerFault"/>.
-/// </summary>
+/// <summary>Forwards an upload to the downstream locations. Failures throw <see cref="PeerFault"/>.</summary>
 /// <remarks>
-/// Of a small upload the head keeps the bytes, and sends them to all other places at the end. If more come than were
-/// announced, it opens a link to each. Of any other upload each place has a link to the next.
+/// The head buffers a small upload and sends it to all other locations at the end, or opens a link to each if it grows
+/// too large. In other uploads, each location links to the next.
 /// </remarks>
 internal sealed class FurtherReplicas : IAsyncDisposable
 {
@@ -19,7 +17,7 @@ internal sealed class FurtherReplicas : IAsyncDisposable
     private readonly TransferSettings _settings;
     private readonly List<(ChainGrant Place, ChainLink Link)> _links = [];
 
-    /// <summary>Null: the bytes go by the links.</summary>
+    /// <summary>The buffer for a small upload, or null when streaming over links.</summary>
     private ArrayBufferWriter<byte>? _kept;
 
     private FurtherReplicas(IPeers peers, ChainGrant here, Instant modified, TransferSettings settings)
@@ -30,7 +28,9 @@ internal sealed class FurtherReplicas : IAsyncDisposable
         _settings = settings;
     }
 
-    /// <summary>Returns when all that have a link take bytes. Null: this place sends none.</summary>
+    /// <summary>
+    /// Completes when all linked locations are ready. Returns null if this location forwards nothing.
+    /// </summary>
     public static async Task<FurtherReplicas?> OpenAsync(
         IPeers peers,
         ChainGrant here,
@@ -56,7 +56,7 @@ internal sealed class FurtherReplicas : IAsyncDisposable
             link.Write(piece);
     }
 
-    /// <summary>Waits while another place is behind.</summary>
+    /// <summary>Waits while any downstream location lags.</summary>
     public async ValueTask FlushAsync(CancellationToken cancel)
     {
         if (_kept is { WrittenCount: > Capability.SmallBytes } kept)
@@ -77,7 +77,7 @@ internal sealed class FurtherReplicas : IAsyncDisposable
             await link.SendAllAsync(bytes, cancel);
     }
 
-    /// <summary>There are no more bytes. What each place has stored comes when all have answered.</summary>
+    /// <summary>Ends the data, and returns what each location stored once all have responded.</summary>
     public Task<(FsId Fs, PeerReplica Stored)[]> FinishAsync(CancellationToken cancel) =>
         Task.WhenAll(
             _kept is { WrittenMemory: var bytes }

@@ -6,18 +6,18 @@ using Eos.Wire;
 
 namespace Eos.Transfers;
 
-/// <summary>What the heads of small uploads on one node send to a filesystem of another, many at a time.</summary>
+/// <summary>A batch of small uploads that one node forwards to a filesystem on another node.</summary>
 internal static class ReplicaBatch
 {
     public const string MediaType = "application/x-eos-replicas";
 
-    /// <summary>A batch takes no further entry beyond so many bytes.</summary>
+    /// <summary>The size in bytes at which a batch accepts no more entries.</summary>
     public const int FullBytes = 512 << 10;
 
-    /// <summary>A longer one is refused.</summary>
+    /// <summary>The size in bytes above which a batch is rejected.</summary>
     public const int MaxBytes = 2 * FullBytes;
 
-    /// <summary>More than fit into a full batch, since each has a capability.</summary>
+    /// <summary>More than a full batch can hold, since each entry includes a capability.</summary>
     private const int MaxEntries = 8192;
 
     private static readonly Shape<Entry> EntryCodec = new(
@@ -51,14 +51,14 @@ internal static class ReplicaBatch
         r => r.Parts(1, EntryCodec)
     );
 
-    /// <summary>In the order of the entries.</summary>
+    /// <summary>The codec for the outcomes, which are in entry order.</summary>
     public static readonly Shape<ImmutableArray<Outcome>> Outcomes = new(
         "batch-outcomes",
         (v, w) => w.Parts(1, OutcomeCodec, v),
         r => r.Parts(1, OutcomeCodec)
     );
 
-    /// <exception cref="EosException">EINVAL: the bytes are no batch.</exception>
+    /// <exception cref="EosException">EINVAL if the batch is malformed.</exception>
     public static ImmutableArray<Entry> Read(byte[] bytes)
     {
         try
@@ -73,7 +73,7 @@ internal static class ReplicaBatch
         }
     }
 
-    /// <summary>Does all entries at once, so that they share a sync. Each needs its own capability.</summary>
+    /// <summary>Runs all entries concurrently, so that they share a sync. Each needs its own capability.</summary>
     public static async Task<ImmutableArray<Outcome>> RunAsync(
         DataServer server,
         ImmutableArray<Entry> entries,
@@ -110,8 +110,8 @@ internal static class ReplicaBatch
         }
     }
 
-    /// <summary>The bytes of an upload for one of its places, or the word about bytes that are held there.</summary>
-    /// <param name="Settlement">Null: the bytes are to be stored.</param>
+    /// <summary>An upload's data for one location, or the decision to keep or drop data held there.</summary>
+    /// <param name="Settlement">Null if the entry carries data to store.</param>
     public sealed record Entry(
         string Capability,
         int Position,
@@ -120,7 +120,7 @@ internal static class ReplicaBatch
         ReadOnlyMemory<byte> Bytes
     );
 
-    /// <param name="Why">None: it is done.</param>
+    /// <param name="Why">The errno, or <c>None</c> on success.</param>
     public sealed record Outcome(Errno Why, string Text, PeerReplica Stored)
     {
         public static Outcome Of(TransferRefusal refusal) => new(refusal.Why, refusal.Text, new PeerReplica(0, null));

@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Changes to what lies on the disk of one server: a whole replica, or a stripe. Of replicas, the head sends the
-/// changed blocks to the other places at the end.
+/// Applies an update to one server's replica or stripe. For replicas, the head sends the changed blocks to the other
+/// locations at the end.
 /// </summary>
 internal sealed class ReplicaChanges : IFileChanges
 {
@@ -31,7 +31,7 @@ internal sealed class ReplicaChanges : IFileChanges
 
     public long Length => _update.Length;
 
-    /// <param name="modified">The modification time that the file gets.</param>
+    /// <param name="modified">The file's new modification time.</param>
     public static async Task<ReplicaChanges> OpenAsync(
         IPeers peers,
         TransferSettings settings,
@@ -62,7 +62,7 @@ internal sealed class ReplicaChanges : IFileChanges
     {
         var record = _next with { Size = (ulong)_update.Length };
         await _basis.RunAsync(() => record = record with { Checksum = _update.Sum() }, cancel);
-        // what is changed is only read from now on, by all of them at once
+        // The update is read-only from now on, so all senders can read it concurrently.
         var others = _here.Position == 0 && record.Stripe is null ? _here.Others.ToArray() : [];
         var answers = others.Select(other => SendAsync(other, cancel)).ToArray();
         try
@@ -88,7 +88,7 @@ internal sealed class ReplicaChanges : IFileChanges
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Another place makes the same changes.</summary>
+    /// <summary>Sends the changes to another location.</summary>
     private Task<PeerReplica> SendAsync(ChainGrant to, CancellationToken cancel) =>
         _peers.StoreAsync(to, null, SendChangesAsync, _next.Modified, cancel);
 

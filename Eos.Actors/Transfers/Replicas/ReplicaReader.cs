@@ -4,9 +4,9 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The bytes of a file as one data server gives them: from its own disk, or from the replicas of other servers. Where
-/// one fails, all others are asked, also those that have failed at other bytes. All replicas have the size and checksum
-/// of the capability, so what is read does not depend on where it comes from. Not thread-safe.
+/// Reads a replicated file from the local disk or from other servers. If one replica fails, all others are tried,
+/// including those that failed at other offsets. All replicas match the capability's size and checksum, so the source
+/// does not affect the result. Not thread-safe.
 /// </summary>
 internal sealed class ReplicaReader : IFileBytes
 {
@@ -19,10 +19,10 @@ internal sealed class ReplicaReader : IFileBytes
     private long _remoteAt;
     private bool _hasTold;
 
-    /// <summary>The own replica is switched off, or wrong in a way that no read of a block shows.</summary>
+    /// <summary>Whether the local replica is disabled, or corrupt in a way that block checks miss.</summary>
     private bool _shunsOwn;
 
-    /// <summary>The other place that is read; null: the own replica is.</summary>
+    /// <summary>The remote location being read, or null for the local replica.</summary>
     private ChainGrant? _source;
 
     private ReplicaReader(IPeers peers, IFilesystemGate gate, ChainGrant here, bool alone)
@@ -33,19 +33,19 @@ internal sealed class ReplicaReader : IFileBytes
         _others = alone ? [] : [.. here.Others];
     }
 
-    /// <summary>What is known of the file.</summary>
+    /// <summary>The file's stored metadata.</summary>
     public ReplicaRecord Record { get; private set; } = null!;
 
     public long Length => (long)Record.Size;
 
-    /// <summary>The bytes come from the disk of this server.</summary>
+    /// <summary>Whether the data comes from this server's disk.</summary>
     public bool IsOwn => _source is null;
 
     public bool ChecksBlocks => IsOwn && _own?.Head.Blocks is not null;
 
-    /// <summary>Opens the server's own replica, else the first other one that can be read.</summary>
-    /// <param name="alone">No other replica is to be asked: the asker knows them all.</param>
-    /// <param name="refusal">Why this server's own is not to be opened; null: it is.</param>
+    /// <summary>Opens the local replica, or else the first readable remote one.</summary>
+    /// <param name="alone">Disables failover, because the caller tries the other replicas itself.</param>
+    /// <param name="refusal">The reason why the local replica can't be opened, or null.</param>
     public static async Task<ReplicaReader> OpenAsync(
         IPeers peers,
         IFilesystemGate gate,
@@ -77,9 +77,7 @@ internal sealed class ReplicaReader : IFileBytes
         return reader;
     }
 
-    /// <summary>
-    /// What the directory has recorded; or what is there now, if the file was updated since the capability was given.
-    /// </summary>
+    /// <summary>Opens the generation in the capability, or a newer one if the file was updated since.</summary>
     private void OpenOwn(IDisk disk, bool alone)
     {
         var capability = _here.Capability;
@@ -87,12 +85,12 @@ internal sealed class ReplicaReader : IFileBytes
         _own = pinned is null ? disk.OpenNewer(capability.File, capability.Generation) : null;
         if (_own is not null)
         {
-            if (alone) // the asker may have bytes of another place already
+            if (alone) // The caller may already have data from another location.
             {
                 _own.Dispose();
                 throw new EosException(Errno.Stale, $"file {capability.File} was changed since it was opened");
             }
-            _others.Clear(); // some may have the older bytes yet: two versions are never mixed
+            _others.Clear(); // Others may still have the old generation; never mix the two.
             return;
         }
         _own = pinned ?? disk.Open(capability.File, capability.Open);
@@ -100,7 +98,7 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     /// <summary>
-    /// Reads from the offset; never less than one byte. <see cref="EosException"/>, EIO, when no replica has it.
+    /// Reads at least one byte at the offset. Throws <see cref="EosException"/> with EIO if no replica has it.
     /// </summary>
     public async ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
@@ -115,16 +113,14 @@ internal sealed class ReplicaReader : IFileBytes
         }
     }
 
-    /// <summary>All bytes were read and they are wrong: goes on with another replica.</summary>
+    /// <summary>Switches to another replica after a file checksum mismatch.</summary>
     public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel)
     {
         IsWrong(failure);
         return SwitchAsync(failure, cancel);
     }
 
-    /// <summary>
-    /// All bytes are read and they are wrong, too late to take others: at least it is told, if they were this server's.
-    /// </summary>
+    /// <summary>Reports a file checksum mismatch if the data came from the local replica.</summary>
     public void IsWrong(EosException failure)
     {
         if (!IsOwn)
@@ -135,8 +131,8 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     /// <summary>
-    /// Takes the rest of one block from the first place that has it, and stays there. The place that has just failed
-    /// comes last: its damage may lie further on, or its connection has rested too long.
+    /// Reads the rest of a block from the first location that has it, and switches to that location. The one that just
+    /// failed is tried last: its damage may be further on, or its connection may have timed out.
     /// </summary>
     private async Task<int> ReadAnywhereAsync(Exception failure, Memory<byte> into, long at, CancellationToken cancel)
     {
@@ -163,9 +159,9 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     /// <summary>
-    /// A repair puts a new file in the place of the one that is open here, and the other replicas may have moved since.
+    /// Reopens the local replica, since a repair may have replaced it and the other replicas may have moved.
     /// </summary>
-    /// <returns>Null: this server has no good replica of the version that is read.</returns>
+    /// <returns>Null if this server has no good replica of the version being read.</returns>
     private int? ReadReopened(Span<byte> into, long at)
     {
         if (_shunsOwn)
@@ -190,7 +186,7 @@ internal sealed class ReplicaReader : IFileBytes
         }
         catch (DiskFault)
         {
-            return null; // the caller has the first failure
+            return null; // The caller reports the original failure.
         }
         finally
         {
@@ -198,7 +194,7 @@ internal sealed class ReplicaReader : IFileBytes
         }
     }
 
-    /// <summary>Gives the own replica up for the first other one that opens, or throws the failure.</summary>
+    /// <summary>Switches from the local replica to the first remote one that opens, or throws the failure.</summary>
     private async Task SwitchAsync(Exception failure, CancellationToken cancel)
     {
         _own?.Dispose();
@@ -212,7 +208,7 @@ internal sealed class ReplicaReader : IFileBytes
             }
             catch (PeerFault)
             {
-                // the next one
+                // Try the next replica.
             }
         }
         throw ForClient(failure);
@@ -224,7 +220,7 @@ internal sealed class ReplicaReader : IFileBytes
             PeerFault { Why: Errno.Stale } changed => new EosException(Errno.Stale, changed.Message),
             DiskFault disk => new EosException(TransferRefusal.OfStorage(disk.Why), disk.Message),
             PeerFault peer => new EosException(TransferRefusal.OfStorage(peer.Why), peer.Message),
-            // the filesystem is off, which says nothing of the caller's rights
+            // The filesystem is disabled; this is not a permission error.
             EosException { Why: Errno.AccessDenied } off => new EosException(Errno.NoDevice, off.Message),
             _ => failure,
         };
@@ -238,7 +234,7 @@ internal sealed class ReplicaReader : IFileBytes
         }
         catch (DiskFault changed) when (changed.Why == Errno.Stale)
         {
-            throw new EosException(Errno.Stale, changed.Message); // other replicas have changed too
+            throw new EosException(Errno.Stale, changed.Message); // The other replicas have changed too.
         }
         catch (DiskFault broken)
         {
@@ -266,7 +262,7 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     /// <summary>
-    /// A replica whose size or checksum is not what the directory recorded is broken, whatever it says of itself.
+    /// Throws if the replica's size or checksum differs from the directory's, regardless of its own record.
     /// </summary>
     private void ValidateCapability(IStoredBytes stored)
     {
@@ -306,7 +302,7 @@ internal sealed class ReplicaReader : IFileBytes
     private PeerFault EndsEarly(ChainGrant other) =>
         new(other.Place.Fs, Errno.InputOutput, Broken("it ends early").Message);
 
-    /// <summary>What the capability says of the file, with the modification time that the other server says.</summary>
+    /// <summary>Builds a record from the capability and the remote server's modification time.</summary>
     private ReplicaRecord RecordOf(IPeerBytes bytes)
     {
         var c = _here.Capability;

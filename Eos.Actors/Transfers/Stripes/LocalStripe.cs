@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>A stripe on another disk of this node, read as the data port would read it, without a connection.</summary>
+/// <summary>Reads a stripe from another disk of this node as the data port would, but without a connection.</summary>
 internal sealed class LocalStripe(FileReader file, FsId fs, long offset) : IPeerBytes
 {
     private long _at = offset;
@@ -14,7 +14,7 @@ internal sealed class LocalStripe(FileReader file, FsId fs, long offset) : IPeer
 
     public BlockHoles Holes => file.Record.Blocks?.Holes ?? BlockHoles.None;
 
-    /// <returns>Null: it has no block checksums, so only a download verifies it.</returns>
+    /// <returns>Null if the stripe has no block checksums, so that only a download can verify it.</returns>
     public static async Task<IPeerBytes?> OpenAsync(
         IPeers peers,
         TransferSettings settings,
@@ -34,7 +34,7 @@ internal sealed class LocalStripe(FileReader file, FsId fs, long offset) : IPeer
 
     public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
-        await Task.Yield(); // The other sources are read meanwhile, and replace this one if its disk hangs.
+        await Task.Yield(); // Lets other sources be read in parallel and replace this one if its disk hangs.
         var read = ValueOf(await file.ReadAsync(into, _at, cancel), fs);
         _at += read;
         return read;

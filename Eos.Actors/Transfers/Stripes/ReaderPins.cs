@@ -4,25 +4,25 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The <see cref="PinnedStripes">pins</see> of one reader at the places of its file. A place that can't pin its stripe
-/// is read without a pin.
+/// Holds the <see cref="PinnedStripes">pins</see> of one reader at the locations of its file. A location that cannot
+/// pin its stripe is read without a pin.
 /// </summary>
 internal sealed class ReaderPins : IAsyncDisposable
 {
     private readonly CancellationTokenSource _closed = new();
     private readonly Task<IDisposable?>[] _pins;
 
-    /// <param name="timeout">A place that takes longer is not waited for.</param>
+    /// <param name="timeout">The max time that <see cref="Ready"/> waits for a location.</param>
     public ReaderPins(IPeers peers, IFilesystemGate gate, IEnumerable<ChainGrant> places, TimeSpan timeout)
     {
         _pins = [.. places.Select(place => PinAsync(peers, gate, place, _closed.Token))];
         Ready = Task.WhenAll(_pins).WaitAsync(timeout).WhenEndedAsync();
     }
 
-    /// <summary>Completes when all places have answered, or the timeout is over.</summary>
+    /// <summary>A task that completes when all locations have responded or the timeout expires.</summary>
     public Task Ready { get; }
 
-    /// <summary>A file of one group needs none, because its reader has it in memory.</summary>
+    /// <summary>Checks whether a read needs pins. A file of one stripe group is in memory and needs none.</summary>
     public static bool AreNeededFor(Capability capability) =>
         capability is { Operation: CapabilityOperation.Read, Content: { Layout.IsCoded: true, Size: { } size } }
         && (long)size > StripeGeometry.Of(capability.Content.Layout, size).GroupSize;

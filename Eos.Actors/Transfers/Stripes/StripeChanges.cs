@@ -5,9 +5,9 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Changes to an erasure-coded file, at the head of its places. Groups that change are gathered in a scratch file; at
-/// the end they are encoded, and each place changes its own stripe. Groups that stay are not read, except for checksums
-/// that can't be joined and after a cut. Groups that nobody has written are holes in all stripes.
+/// Applies an update to an erasure-coded file at the head. Changed stripe groups are collected in a scratch file and
+/// encoded at the end; each location then updates its own stripe. Unchanged groups are read only after a truncation or
+/// if the checksum type cannot be combined. Groups that were never written are holes in all stripes.
 /// </summary>
 internal sealed class StripeChanges : IFileChanges
 {
@@ -22,7 +22,7 @@ internal sealed class StripeChanges : IFileChanges
     private readonly IUpdate _scratch;
     private readonly SortedSet<long> _taken = [];
 
-    /// <summary>From here on nothing of the older bytes counts.</summary>
+    /// <summary>The offset at which the still valid part of the old data ends.</summary>
     private long _oldEnd;
 
     private StripeChanges(
@@ -48,14 +48,14 @@ internal sealed class StripeChanges : IFileChanges
 
     private LayoutId Layout => _next.Layout;
 
-    /// <summary>Of the stripe here: where it was never written, no stripe was.</summary>
+    /// <summary>The holes in the local stripe, which are also holes in all other stripes.</summary>
     private BlockHoles Holes { get; init; } = BlockHoles.None;
 
     private long GroupSize => StripeGeometry.Of(Layout, 0).GroupSize;
 
     private long OldGroups => (_oldEnd + GroupSize - 1) / GroupSize;
 
-    /// <param name="before">A capability to read the older bytes, at this place.</param>
+    /// <param name="before">A capability to read the old data at this location.</param>
     public static async Task<StripeChanges> OpenAsync(
         IPeers peers,
         TransferSettings settings,
@@ -114,7 +114,7 @@ internal sealed class StripeChanges : IFileChanges
         await ResizeAsync(length, cancel);
     }
 
-    /// <summary>Holes of earlier updates count too, or small steps would lead anywhere.</summary>
+    /// <summary>Enforces the hole limit, counting older holes too, so that small steps cannot bypass it.</summary>
     private void CheckHolesUpTo(long end)
     {
         var older = Holes.CountBefore(_oldEnd / GroupSize / GroupsOfBlock) * GroupsOfBlock;
@@ -126,7 +126,7 @@ internal sealed class StripeChanges : IFileChanges
     {
         if (length == Length)
             return;
-        // the group at the shorter end is cut into other cells
+        // The group at the end of the shorter length gets a new cell size, so it must be encoded again.
         var shorter = Math.Min(length, Length);
         if (shorter % GroupSize != 0)
             await TakeAsync(shorter / GroupSize, cancel);
@@ -177,18 +177,18 @@ internal sealed class StripeChanges : IFileChanges
 
     private bool IsChanged(long group) => group * GroupSize >= _oldEnd || _taken.Contains(group);
 
-    /// <summary>How many bytes from the begin of a group on are known to be zeros.</summary>
+    /// <summary>Returns the number of bytes from the start of a group that are known to be zero.</summary>
     private long CountZerosFrom(long group)
     {
         var block = group / GroupsOfBlock;
         var end = group >= OldGroups ? (Length / GroupSize) + 1 : (block + Holes.CountFrom(block)) * GroupsOfBlock;
         if (end <= group || _taken.Contains(group))
             return 0;
-        var next = _taken.GetViewBetween(group, end - 1).Min; // 0 if there is none
+        var next = _taken.GetViewBetween(group, end - 1).Min; // Min is 0 if the view is empty.
         return Math.Min((next > group ? next : end) * GroupSize, Length) - (group * GroupSize);
     }
 
-    /// <summary>The group is changed from now on, and begins with the older bytes.</summary>
+    /// <summary>Marks a group as changed, first copying its old data to the scratch file if needed.</summary>
     private async ValueTask TakeAsync(long group, CancellationToken cancel)
     {
         if (IsChanged(group))

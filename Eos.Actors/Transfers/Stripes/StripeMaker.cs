@@ -5,19 +5,23 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Makes a stripe of a file on this filesystem: copied, if the place that it takes over still has it, else computed
-/// from others, part by part. Where the whole file passes by, its checksum is compared before anything is kept.
+/// Creates a stripe on this filesystem by copying it from the replaced location or computing it in chunks from other
+/// stripes. A computed stripe is kept only if the file's checksum matches.
 /// </summary>
 internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
 {
-    /// <summary>Bytes of each stripe that are in memory at a time.</summary>
+    /// <summary>The number of bytes of each stripe that are held in memory at a time.</summary>
     private const int PartSize = 4 * StripeGeometry.CellSize;
 
-    /// <summary>Makes the stripe; its record says which it is.</summary>
-    /// <param name="hasLeftover">A sound stripe of an earlier try lies here. It is used if it is the wanted one, but
-    ///     has no say in the choice: another filesystem may be making the same.</param>
-    /// <exception cref="EosException">EAGAIN: it can't be told yet which stripe is wanted. EEXIST: none is missing.
-    ///     EIO: too few others can be read, or they do not give the file.</exception>
+    /// <summary>Creates the stripe and returns its record, which contains the stripe index.</summary>
+    /// <param name="hasLeftover">
+    /// Whether an earlier attempt left an intact local stripe. It is reused if its index is chosen, but does not affect
+    /// the choice, since another filesystem may be creating the same one.
+    /// </param>
+    /// <exception cref="EosException">
+    /// EAGAIN if the index cannot be determined yet, EEXIST if no stripe is missing, EIO if too few other stripes are
+    /// readable or they do not match the file.
+    /// </exception>
     public async Task<ReplicaRecord> MakeAsync(RestoreJob job, bool hasLeftover)
     {
         var capability = job.Grant.Capability;
@@ -42,7 +46,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             gate.Disk.Discard(capability.File, capability.Open);
 
         var sources = others.Zip(found).Where(place => place.Second.Index is not null).Select(place => place.First);
-        // The damaged stripe here is asked last. Its intact cells count where others are damaged too.
+        // The damaged local stripe is tried last. Its intact cells help where other stripes are damaged too.
         if (job.Grant.Position >= 0 && ownIndex == index && own?.Blocks is not null)
             sources = sources.Append(job.Grant);
         using var set = new StripeSet(peers, gate, sources, capability.Content.Layout, peers.Patience, (_, _) => { });
@@ -50,8 +54,8 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         return await StoreAsync(job, set, index, isCopy);
     }
 
-    /// <summary>Gives the stripes part by part, by index. EIO after the last part: they are not the file's.</summary>
-    /// <param name="isCopy">The stripes exist. Only they are read, so the file's checksum is not compared.</param>
+    /// <summary>Yields the stripes in chunks, by index, then throws EIO if the file's checksum differs.</summary>
+    /// <param name="isCopy">Whether to read only the existing stripes and skip the file's checksum.</param>
     public static async IAsyncEnumerable<IReadOnlyList<Memory<byte>>> ComputeAsync(
         RestoreJob job,
         StripeSet set,
@@ -88,9 +92,9 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         };
 
     /// <summary>
-    /// The order may be older than the stripe that lies here. Both stripes would have the same open, so nobody could
-    /// tell later which of them the directory counts: it is asked before anything is written, and then accepts no
-    /// earlier attachment any more.
+    /// Confirms with the directory that the local stripe is not in use before overwriting it. The order may be older
+    /// than that stripe, and both stripes would have the same open id, so they could not be distinguished later. After
+    /// this query, the directory rejects earlier attach requests.
     /// </summary>
     private async Task CheckOwnIsStrayAsync(Capability c)
     {
@@ -117,7 +121,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         }
     }
 
-    /// <summary>Which stripe another place has.</summary>
+    /// <summary>Queries which stripe another location holds.</summary>
     private async Task<StripePlace> FindAsync(ChainGrant place)
     {
         try
@@ -131,7 +135,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         }
     }
 
-    /// <summary>The record of the stripe that lies here, broken or not; null: there is none.</summary>
+    /// <summary>Reads the record of the local stripe, even a broken one. It is null if missing or unreadable.</summary>
     private (ReplicaRecord? Record, bool IsUnread) ReadOwnRecord(Capability capability)
     {
         try

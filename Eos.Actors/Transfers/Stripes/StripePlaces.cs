@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// All stripes of a file that is changed, each at its place: the head's own on its disk, the others over their servers.
-/// All must take the changes.
+/// Writes an update to all stripes of a file: to the head's stripe on the local disk, and to the others through their
+/// data servers. The update must succeed at every location.
 /// </summary>
 internal sealed class StripePlaces : IAsyncDisposable
 {
@@ -26,8 +26,8 @@ internal sealed class StripePlaces : IAsyncDisposable
         _own = to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value);
     }
 
-    /// <param name="before">A capability to read the older bytes: the places say by it which stripes they have.</param>
-    /// <param name="next">What becomes the record of the stripe here.</param>
+    /// <param name="before">A capability to read the old data, used to query each location's stripe index.</param>
+    /// <param name="next">The new record of the local stripe.</param>
     public static async Task<StripePlaces> OpenAsync(
         IPeers peers,
         TransferSettings settings,
@@ -42,7 +42,7 @@ internal sealed class StripePlaces : IAsyncDisposable
         {
             foreach (var place in to.Grant.Others)
             {
-                // a place that takes changes has repaired its stripe, so only then can it say which one that is
+                // Query the index only after opening the link, because opening it makes the location repair its stripe.
                 var link = await ChainLink.OpenToAsync(peers, place, null, next.Modified, settings);
                 try
                 {
@@ -68,7 +68,7 @@ internal sealed class StripePlaces : IAsyncDisposable
         }
     }
 
-    /// <summary>One cell for each stripe, all at the same offset.</summary>
+    /// <summary>Writes one cell to each stripe, all at the same offset.</summary>
     public async ValueTask WriteAsync(IReadOnlyList<Memory<byte>> cells, long at, CancellationToken cancel)
     {
         await _basis.RunAsync(() => _own.Write(cells[_ownIndex].Span, at), cancel);
@@ -82,7 +82,7 @@ internal sealed class StripePlaces : IAsyncDisposable
             await link.FlushAsync(cancel);
     }
 
-    /// <summary>Gives all stripes this length.</summary>
+    /// <summary>Sets the length of all stripes.</summary>
     public ValueTask CutAsync(long length, CancellationToken cancel)
     {
         foreach (var (link, _) in _others.Values)
@@ -90,7 +90,7 @@ internal sealed class StripePlaces : IAsyncDisposable
         return _basis.RunAsync(() => _own.SetLength(length), cancel);
     }
 
-    /// <summary>Returns when all stripes have that length and are on stable storage, beside the older bytes.</summary>
+    /// <summary>Sets the length of all stripes and syncs them to stable storage, next to the old data.</summary>
     public async Task FinishAsync(long length, (ulong Size, Checksum Checksum) file, CancellationToken cancel)
     {
         await CutAsync(length, cancel);

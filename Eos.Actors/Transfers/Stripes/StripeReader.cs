@@ -5,12 +5,12 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The bytes of an erasure-coded file, put together from its stripes. Some groups are read at once and stay in memory;
-/// who reads on gets more of them at a time. Not thread-safe.
+/// Reads an erasure-coded file by assembling it from its stripes. Keeps a window of stripe groups in memory, which
+/// grows during sequential reads. Not thread-safe.
 /// </summary>
 internal sealed class StripeReader : IFileBytes
 {
-    /// <summary>Bytes of the file that are held at most.</summary>
+    /// <summary>The max number of file bytes held in memory.</summary>
     private const long MaxWindow = 4 << 20;
 
     private readonly StripeSet _set;
@@ -23,7 +23,7 @@ internal sealed class StripeReader : IFileBytes
     private long _end;
     private long _stripesStart;
 
-    /// <summary>The stripe of this server was there when the file was opened.</summary>
+    /// <summary>Whether the local stripe was present when the file was opened.</summary>
     private bool _hadOwn;
 
     private StripeReader(StripeSet set, Admission from)
@@ -56,8 +56,8 @@ internal sealed class StripeReader : IFileBytes
 
     public bool ChecksBlocks => false;
 
-    /// <summary>Returns when the first group of the file is read.</summary>
-    /// <param name="refusal">Why the stripe of this server is not to be opened; null: it is.</param>
+    /// <summary>Opens the file and reads its first stripe group.</summary>
+    /// <param name="refusal">The error that rules out the local stripe, or null to use that stripe.</param>
     public static async Task<StripeReader> OpenAsync(
         IPeers peers,
         TransferSettings settings,
@@ -113,7 +113,7 @@ internal sealed class StripeReader : IFileBytes
         return done;
     }
 
-    /// <summary>Every stripe was what its record says: there is nothing else to read.</summary>
+    /// <summary>Always fails: every stripe matched its record, and there is no other source to switch to.</summary>
     public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel) => Task.FromException(failure);
 
     public void IsWrong(EosException failure) { }
@@ -128,8 +128,8 @@ internal sealed class StripeReader : IFileBytes
     }
 
     /// <summary>
-    /// Reads the groups of a part of the file; twice as much as the last time when it follows that. What lies in one
-    /// cell, and does not, takes that cell alone.
+    /// Loads the stripe groups that cover a range of the file. A sequential read doubles the previous window. A
+    /// non-sequential read within one cell loads only that cell.
     /// </summary>
     private async Task LoadAsync(long at, int length, CancellationToken cancel)
     {
@@ -155,12 +155,12 @@ internal sealed class StripeReader : IFileBytes
 
     private async Task ReadStripesAsync(long at, int length, int[] wanted, CancellationToken cancel)
     {
-        _end = _start; // nothing is here if this fails
+        _end = _start; // Leaves the window empty if the read fails.
         _stripes = await _set.ReadAsync(at, length, wanted, cancel);
         _stripesStart = at;
     }
 
-    /// <summary>Copies from the one cell that has this byte.</summary>
+    /// <summary>Copies data from the single cell that contains the given offset.</summary>
     private int Copy(Span<byte> into, long at)
     {
         var group = _geometry.GroupAt(at);
@@ -171,7 +171,7 @@ internal sealed class StripeReader : IFileBytes
         return length;
     }
 
-    /// <summary>Other servers look after their stripes themselves.</summary>
+    /// <summary>Reports a missing or broken local stripe. Other servers report their own stripes.</summary>
     private static void Tell(IFilesystemGate gate, ChainGrant place, Exception failure)
     {
         if (place.Place.Fs == gate.Id && failure is not DiskFault { Why: Errno.Stale or Errno.TryAgain })

@@ -7,19 +7,19 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Rebuilds all missing stripes of a file in one pass over K others. A filesystem that has a stripe computes and sends
-/// them, and each target attaches its own.
+/// Rebuilds all missing stripes of a file in one pass over K other stripes. A filesystem that holds a stripe computes
+/// and sends the missing ones, and each target attaches its own to the file.
 /// </summary>
 /// <remarks>
-/// A stripe is followed by its checksum, without which the target keeps nothing. The sender writes it when the file
-/// has proved to have its checksum, and to one target after the other: each attachment expects the one before it.
+/// Each stripe is followed by its checksum, without which the target discards it. The sender writes these trailers
+/// after verifying the file's checksum, to one target at a time, because each attach depends on the previous one.
 /// </remarks>
 internal static class StripeRebuild
 {
-    /// <summary>Longer than any checksum in hexadecimal.</summary>
+    /// <summary>The max trailer length, which exceeds that of any checksum in hexadecimal.</summary>
     private const int MaxTrailer = 256;
 
-    /// <summary>The last target hears nothing while the others sync and attach their stripes.</summary>
+    /// <summary>A long timeout, since the last target is idle while the others sync and attach their stripes.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(5);
 
     public static async Task SendAsync(IFilesystemGate gate, IPeers peers, TransferSettings settings, RestoreJob job)
@@ -33,7 +33,7 @@ internal static class StripeRebuild
         {
             await foreach (var stripes in StripeMaker.ComputeAsync(job, set, grants.Select(IndexOf)))
             {
-                // The links open after the first read, which tells the modification time.
+                // The links are opened after the first read, which provides the modification time.
                 foreach (var grant in grants.Skip(targets.Count))
                 {
                     var link = await ChainLink.OpenToAsync(peers, grant, null, set.Modified, settings);
@@ -65,14 +65,14 @@ internal static class StripeRebuild
         }
     }
 
-    /// <summary>Returns when the stripe is on stable storage, and the directory counts it.</summary>
-    /// <exception cref="EosException">EEXIST: a stripe lies here, which only an order to copy may judge.</exception>
+    /// <summary>Receives a stripe and waits until it is on stable storage and attached to the file.</summary>
+    /// <exception cref="EosException">EEXIST if a local stripe exists, which only a copy order may replace.</exception>
     public static Task ReceiveAsync(Admission to, PipeReader body, Instant modified, CancellationToken cancel)
     {
         var (gate, content) = (to.Gate, to.Grant.Capability.Content);
         var stripe = to.Grant.Capability.Rebuilt ?? throw new EosException(Errno.Invalid, "no stripe is named");
 
-        // The places of a restore are those that have the file already.
+        // In a restore, the capability lists only locations that already hold the file.
         var capability = to.Grant.Capability with { Places = [] };
         var job = new RestoreJob(RestoreTask.Attach, new(capability, "", -1), stripe.Replaces) { Cancel = cancel };
         return Restorer.AttachAsync(gate, job, async () =>

@@ -3,34 +3,34 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>A place of a file, and what it says that it has.</summary>
-/// <param name="Index">Null: no stripe.</param>
-/// <param name="IsSilent">It did not answer: nobody knows what it has.</param>
+/// <summary>A location of a file and the stripe that it reports.</summary>
+/// <param name="Index">The stripe index, or null if no stripe was reported.</param>
+/// <param name="IsSilent">Whether the location failed to respond, so its stripe is unknown.</param>
 internal readonly record struct StripePlace(FsId Fs, int? Index, bool IsSilent);
 
-/// <summary>Which stripe a filesystem is to make.</summary>
-/// <param name="Stripes">As many has the file.</param>
-/// <param name="Others">All other places of the file that serve.</param>
-/// <param name="Own">What the record of its own broken stripe says; null: there is none.</param>
+/// <summary>The input for choosing which stripe a filesystem must create.</summary>
+/// <param name="Stripes">The number of stripes in the file's layout.</param>
+/// <param name="Others">All other online locations of the file.</param>
+/// <param name="Own">The index in the record of the broken local stripe, if any.</param>
 internal sealed record StripeQuestion(int Stripes, FsId Fs, ImmutableArray<StripePlace> Others, int? Own)
 {
-    /// <summary>The place that is taken over.</summary>
+    /// <summary>The location being replaced, if any.</summary>
     public FsId? Replaces { get; init; }
 
-    /// <summary>Of several filesystems that were ordered at once: which one it is.</summary>
+    /// <summary>The position of this filesystem among those ordered to create stripes together.</summary>
     public int Ordinal { get; init; }
 
-    /// <summary>The filesystem is a place of the file, and its stripe was lost; else it becomes one.</summary>
+    /// <summary>Whether the filesystem is an existing location that lost its stripe, rather than a new one.</summary>
     public bool IsPlace { get; init; }
 
-    /// <summary>Its disk has failed to read the record. No guess overwrites a stripe that may be sound.</summary>
+    /// <summary>Whether reading the local record failed. The stripe may then still be intact.</summary>
     public bool IsOwnUnread { get; init; }
 }
 
 /// <summary>
-/// Several filesystems may make stripes of one file at once, and none knows of the others. All see the same places, so
-/// each takes another one of the missing stripes: first those whose own stripe is gone, in the order of their numbers,
-/// then the new ones, in the order in which they were told. Pure.
+/// Assigns missing stripes to filesystems that rebuild them concurrently, without coordination. All see the same
+/// locations, so each picks a different stripe: first the locations that lost theirs, by fsid, then the new locations,
+/// by ordinal. Has no side effects.
 /// </summary>
 internal static class StripeRules
 {
@@ -50,7 +50,7 @@ internal static class StripeRules
         if (missing.Count == 0)
             throw new EosException(Errno.Exists, "no stripe is missing");
 
-        // the place that is given up may still have its stripe, so no other one is made for it
+        // The replaced location may still hold its stripe, so no other stripe may be created in its place.
         if (isUntold)
             return missing is [var only]
                 ? only
@@ -65,7 +65,7 @@ internal static class StripeRules
         if (q.IsOwnUnread && missing.Count > 1)
             throw new EosException(Errno.InputOutput, "the disk does not say which stripe it has");
 
-        // somebody may have one of them and not serve now
+        // An offline location may hold one of the missing stripes.
         if (missing.Count > empty.Count + 1)
             throw new EosException(Errno.TryAgain, "it can't be told which stripe this was while others are away");
         return missing[empty.Count(fs => fs.Value < q.Fs.Value)];

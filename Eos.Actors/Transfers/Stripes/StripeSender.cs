@@ -7,14 +7,14 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The stripes of an upload, at its head: a group of the file is encoded as soon as it is whole, its first cell goes to
-/// the disk here, and each other one straight to its server. Servers may fail as long as one stripe more is stored than
-/// it takes to read the file. Memory: one group, and what <see cref="ChainLink"/> holds for each server. Not
-/// thread-safe.
+/// Encodes and distributes the stripes of an upload at the head. Each stripe group is encoded once it is full; its
+/// first cell goes to the local disk, and the others go directly to their servers. Servers may fail as long as one more
+/// stripe is stored than is needed to read the file. Memory use is one group plus the <see cref="ChainLink"/> buffer of
+/// each server. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The stripes of a small upload go at its end, together with those of others. Links are opened only if it fills a
-/// group after all.
+/// The stripes of a small upload are sent at its end, batched with those of other uploads. Links are opened only if
+/// such an upload fills a group after all.
 /// </remarks>
 internal sealed class StripeSender : IAsyncDisposable
 {
@@ -55,15 +55,15 @@ internal sealed class StripeSender : IAsyncDisposable
         _links = new ChainLink?[_code.Total];
     }
 
-    /// <summary>Places that do not get their stripes.</summary>
+    /// <summary>The locations that failed to store their stripes.</summary>
     public ImmutableArray<FsId> Lost => [.. _faults.Select(fault => fault.Fs).Distinct()];
 
     private int GroupSize => _code.Data * StripeGeometry.CellSize;
 
     /// <summary>
-    /// Opens the way to the disk here and to all other places; returns when enough of them take bytes.
+    /// Starts the upload locally and at all other locations, and waits until enough of them accept data.
     /// </summary>
-    /// <param name="size">Bytes of the file; null: nobody knows yet.</param>
+    /// <param name="size">The file size in bytes, or null if it is not known yet.</param>
     public static async Task<StripeSender> OpenAsync(
         IPeers peers,
         IFilesystemGate gate,
@@ -111,19 +111,18 @@ internal sealed class StripeSender : IAsyncDisposable
         }
     }
 
-    /// <summary>What has come to this disk is on stable storage when it returns.</summary>
+    /// <summary>Flushes the data written so far to the local stripe to stable storage.</summary>
     public void Sync() => _own!.Sync();
 
     /// <summary>
-    /// There are no more bytes. Returns when enough stripes, the one here among them, are on stable storage.
+    /// Ends the upload and waits until enough stripes, including the local one, are on stable storage.
     /// </summary>
-    /// <param name="file">The record of the file.</param>
     public async Task FinishAsync(ReplicaRecord file, CancellationToken cancel)
     {
         if (_filled > 0)
             await SendGroupAsync(cancel);
         var answers = _head.Others.Select(place => FinishPlaceAsync(place, cancel));
-        var all = Task.WhenAll(answers.ToArray()); // they sync their disks while this one syncs its own
+        var all = Task.WhenAll(answers.ToArray()); // The other servers sync in parallel with this one.
         await _own!.CompleteAsync(
             file with
             {
@@ -175,7 +174,7 @@ internal sealed class StripeSender : IAsyncDisposable
         }
     }
 
-    /// <summary>Cuts what has come into cells, the last one padded, and sends them with their parity.</summary>
+    /// <summary>Splits the buffered data into cells, pads the last one, and sends them with their parity.</summary>
     private async ValueTask SendGroupAsync(CancellationToken cancel)
     {
         var cell = (_filled + _code.Data - 1) / _code.Data;
@@ -222,7 +221,7 @@ internal sealed class StripeSender : IAsyncDisposable
         try
         {
             var sum = _sums[index].FinishValue();
-            // a copy: the batch may leave after the group's buffer is given back
+            // Copy the cell, since the batch may be sent after the group buffer returns to the pool.
             var stored = await (
                 _links[index]?.FinishAsync()
                 ?? _peers.StoreSmallAsync(place, _cells[index].ToArray(), _modified, cancel)
@@ -250,7 +249,8 @@ internal sealed class StripeSender : IAsyncDisposable
     }
 
     /// <summary>
-    /// One stripe more than it takes to read the file: with less, the next failure would lose what was acknowledged.
+    /// Requires one more stripe than is needed to read the file. With fewer, the next failure would lose acknowledged
+    /// data.
     /// </summary>
     private void CheckIsEnough()
     {

@@ -5,10 +5,10 @@ using Eos.Layouts;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The stripes of one file, read from as many places as it takes: those that are asked for where their places are
-/// known, else any K. A place that fails is replaced by another one, and so is one that is slow; what is missing is
-/// computed. Whoever was slow or failed is asked last from then on. A part that fewer than K places have whole is read
-/// cell by cell, each from any K. Not thread-safe.
+/// Reads the stripes of one file from as few locations as possible: the requested stripes if their locations are known,
+/// otherwise any K stripes. A failed or slow location is replaced by another and tried last from then on, and missing
+/// stripes are computed. If fewer than K locations have a range intact, it is read cell by cell, each cell from any K
+/// locations. Not thread-safe.
 /// </summary>
 internal sealed class StripeSet : IDisposable
 {
@@ -20,9 +20,9 @@ internal sealed class StripeSet : IDisposable
     private readonly Memory<byte>[] _stripes;
     private readonly byte[][] _computed;
 
-    /// <param name="places">Where stripes are, the best first.</param>
-    /// <param name="timeout">A place that takes longer counts as slow.</param>
-    /// <param name="failed">Is told of each place that could not give its stripe.</param>
+    /// <param name="places">The locations of the stripes, in order of preference.</param>
+    /// <param name="timeout">The time after which a location counts as slow.</param>
+    /// <param name="failed">Called for each location that fails to return its stripe.</param>
     public StripeSet(
         IPeers peers,
         IFilesystemGate gate,
@@ -40,18 +40,17 @@ internal sealed class StripeSet : IDisposable
         _computed = [.. _stripes.Select(_ => Array.Empty<byte>())];
     }
 
-    /// <summary>The modification time that a place has of the file; known after the first read.</summary>
+    /// <summary>The file's modification time as reported by a location. Set by the first read.</summary>
     public Instant Modified { get; private set; }
 
-    /// <summary>The holes that a place has named so far. A hole in one stripe is zeros in all of them.</summary>
+    /// <summary>The holes reported by a location so far. A hole in one stripe is zeros in all stripes.</summary>
     public BlockHoles Holes { get; private set; } = BlockHoles.None;
 
-    /// <summary>The stripe on this server's disk is open.</summary>
+    /// <summary>Whether the stripe on the local disk is open.</summary>
     public bool ReadsOwn => _sources.Any(source => source.IsOpenHere);
 
-    /// <summary>The same part of several stripes, by index; valid until the next call.</summary>
-    /// <param name="wanted">The stripes that are needed.</param>
-    /// <exception cref="EosException">EIO: fewer than K places could give a cell. ESTALE: it was changed.</exception>
+    /// <summary>Returns one range of the requested stripes, by index, valid until the next call.</summary>
+    /// <exception cref="EosException">EIO if a cell has fewer than K sources, ESTALE if the file changed.</exception>
     public async Task<IReadOnlyList<Memory<byte>>> ReadAsync(
         long at,
         int length,
@@ -75,7 +74,7 @@ internal sealed class StripeSet : IDisposable
             source.Dispose();
     }
 
-    /// <summary>Asks all places again: damage may lie in other cells, or a connection has rested too long.</summary>
+    /// <summary>Retries all locations per cell, in case damage is local to a cell or a connection idled out.</summary>
     private async Task<IReadOnlyList<Memory<byte>>> ReadByCellsAsync(
         long at,
         int length,
@@ -97,7 +96,7 @@ internal sealed class StripeSet : IDisposable
         return stripes;
     }
 
-    /// <summary>What was found, and what is wanted beside it computed.</summary>
+    /// <summary>Returns the stripes that were read, and computes the requested ones that are missing.</summary>
     private Memory<byte>[] Complete(
         SortedDictionary<int, StripeSource> found,
         IReadOnlyCollection<int> wanted,
@@ -126,7 +125,7 @@ internal sealed class StripeSet : IDisposable
         return _stripes;
     }
 
-    /// <summary>Sources that have read the part: of all that is wanted, or K of them.</summary>
+    /// <summary>Reads a range until all requested stripes, or any K, have arrived, and returns their sources.</summary>
     private async Task<SortedDictionary<int, StripeSource>> GatherAsync(
         ByteSpan part,
         IReadOnlyCollection<int> wanted,
@@ -167,7 +166,7 @@ internal sealed class StripeSet : IDisposable
                         found.TryAdd(source.Index, source);
                 }
                 if (ready is null || last is not null)
-                    enough = _code.Data; // what does not come is computed
+                    enough = _code.Data; // Stripes that do not arrive are computed.
                 slow = ready is null ? running.Count : Math.Min(slow, running.Count);
             }
             return found;
@@ -197,7 +196,7 @@ internal sealed class StripeSet : IDisposable
         }
     }
 
-    /// <summary>Nobody waits for it any more; a read that is cancelled closes its source itself.</summary>
+    /// <summary>Disposes the source of an abandoned read. A cancelled read closes its own source.</summary>
     private static async Task CloseAsync(Task<Answer> late)
     {
         await late.WhenEndedAsync();
@@ -206,10 +205,10 @@ internal sealed class StripeSet : IDisposable
     }
 
     /// <summary>
-    /// The order in which places are asked: those of the stripes that are wanted, if all are known and none of them was
-    /// late or failed, then the others.
+    /// Returns the sources in the order to try. Those of the requested stripes come first, if all are known and none
+    /// was slow or failed.
     /// </summary>
-    /// <param name="enough">How many must answer.</param>
+    /// <param name="enough">The number of sources that must respond.</param>
     private IEnumerable<StripeSource> Prefer(IReadOnlyCollection<int> wanted, out int enough)
     {
         var direct = _sources
@@ -228,7 +227,7 @@ internal sealed class StripeSet : IDisposable
         _sources.Add(instead);
     }
 
-    /// <summary>The first that has ended; null: none has in this time.</summary>
+    /// <summary>Returns the first task to complete, or null on timeout.</summary>
     private static async Task<Task<Answer>?> FirstAsync(
         IReadOnlyCollection<Task<Answer>> running,
         TimeSpan timeout,
@@ -254,6 +253,6 @@ internal sealed class StripeSet : IDisposable
             $"{found} of the {_code.Data} stripes that it takes can be read: {last?.Message ?? "there are no more"}"
         );
 
-    /// <summary>A source that was asked. Failure null: it has read the part.</summary>
+    /// <summary>The result of reading from one source. <c>Failure</c> is null on success.</summary>
     private sealed record Answer(StripeSource Source, Exception? Failure);
 }

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// One stripe of a file where it lies, on this server's disk or on another's. Remembers where it has read to, so that
-/// reading on costs no new request. One read at a time.
+/// Reads one stripe of a file from the local disk or from another server. Tracks the read position, so that sequential
+/// reads need no new request. Supports one read at a time.
 /// </summary>
 internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGrant place) : IDisposable
 {
@@ -18,23 +18,23 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
 
     public bool IsOpenHere => _own is not null;
 
-    /// <summary>Known after the first read; -1 before.</summary>
+    /// <summary>The value reported by the first read. Before that read, the stripe index is -1.</summary>
     public int Index { get; private set; } = -1;
 
     /// <inheritdoc cref="Index"/>
     public Instant Modified { get; private set; }
 
-    /// <summary>The holes that the place has named for the last read.</summary>
+    /// <summary>The holes that the location reported for the last read.</summary>
     public BlockHoles Holes { get; private set; } = BlockHoles.None;
 
-    /// <summary>What the last read gave.</summary>
+    /// <summary>The data returned by the last read.</summary>
     public Memory<byte> Bytes { get; private set; }
 
     /// <summary>
-    /// Reads all of a part of the stripe. <see cref="DiskFault"/>, <see cref="PeerFault"/> or
-    /// <see cref="EosException"/>: it can't be had here.
+    /// Reads a range of the stripe completely. Throws <see cref="DiskFault"/>, <see cref="PeerFault"/> or
+    /// <see cref="EosException"/> if this location cannot supply it.
     /// </summary>
-    /// <param name="readsOn">Another server is asked for all that follows too.</param>
+    /// <param name="readsOn">Whether to request the rest of a remote stripe too.</param>
     public async Task ReadAsync(long at, int length, bool readsOn, CancellationToken cancel)
     {
         if (_buffer.Length < length)
@@ -47,7 +47,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
                 await ReadRemoteAsync(at, readsOn, cancel);
                 return;
             }
-            await Task.Yield(); // the others begin meanwhile
+            await Task.Yield(); // Lets the other sources start in parallel.
             ReadOwn(at);
         }
         catch
@@ -57,7 +57,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         }
     }
 
-    /// <summary>A source of the same place whose connection and memory are its own: this one is still busy.</summary>
+    /// <summary>Returns an independent source for the same location, to replace one that is still busy.</summary>
     public StripeSource Fresh() => new(peers, gate, place) { Index = Index };
 
     public void Dispose() => Close();

@@ -5,9 +5,9 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The checksum of a file some of whose parts are replaced, from what it was and from those parts alone. Parts come in
-/// order, and what lies between them behind the old end is zeros. Only the last part of the old bytes may change its
-/// length, and only grow: else all bytes have to be read.
+/// Updates a file's checksum from its old value and the replaced ranges alone. Ranges must be passed in order, and gaps
+/// beyond the old end are zeros. Only the last range of the old data may change its length, and only by growing;
+/// otherwise the whole file must be read.
 /// </summary>
 internal sealed class ChangedSum(ChecksumType type, CapabilityContent before)
 {
@@ -18,7 +18,7 @@ internal sealed class ChangedSum(ChecksumType type, CapabilityContent before)
             ? ulong.Parse(before.Checksum.Hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
             : 0;
 
-    /// <summary>Bytes that <see cref="_sum"/> is of.</summary>
+    /// <summary>The number of bytes that <see cref="_sum"/> covers.</summary>
     private long _length = (long)(before.Size ?? 0);
 
     public void Replace(long start, ReadOnlySpan<byte> old, ReadOnlySpan<byte> bytes)
@@ -37,8 +37,8 @@ internal sealed class ChangedSum(ChecksumType type, CapabilityContent before)
         _length = Math.Max(_length, start + bytes.Length);
     }
 
-    /// <summary>Null: it can't be told without all bytes.</summary>
-    /// <param name="length">Bytes of the file now.</param>
+    /// <summary>Returns the new checksum, or null if it cannot be computed without reading the whole file.</summary>
+    /// <param name="length">The new file size in bytes.</param>
     public Checksum? Finish(long length)
     {
         if (!_isKnown)

@@ -8,13 +8,13 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// One file that is changed in place at a data server: written, read and cut anywhere. Nobody else sees any of it until
-/// it is closed; then all of it counts at once, on all replicas that serve. Not thread-safe.
+/// Updates one file in place at a data server, with writes, reads and truncation at any offset. Changes are invisible
+/// to others until the file is closed, and then take effect atomically on all online replicas. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The head of the places gathers the changes beside its replica. At the end it sends those blocks to the others,
-/// compares what all have, and commits once for all. Whatever goes wrong before leaves the file as it was, and nothing
-/// on any disk, once the updater is disposed.
+/// The head collects the changes next to its replica. On close, it sends the changed blocks to the other locations,
+/// compares their results, and commits once for all. After an earlier failure, the file is unchanged, and disposing the
+/// updater removes all temporary data.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileUpdater : IAsyncDisposable
@@ -56,15 +56,15 @@ public sealed class FileUpdater : IAsyncDisposable
 
     public long Length => _changes!.Length;
 
-    /// <summary>Bytes that were written so far, some perhaps several times.</summary>
+    /// <summary>The number of bytes written so far, including repeated writes to the same range.</summary>
     public long Received { get; private set; }
 
-    /// <summary>Of the open that is committed next.</summary>
+    /// <summary>The capability of the open that will be committed next.</summary>
     internal Capability Capability => _here.Capability;
 
     private bool IsHead => _here.Position == 0;
 
-    /// <summary>Only the head judges the client's pace, and ends the update for all.</summary>
+    /// <summary>The idle timeout. Only the head times out a slow client, which aborts the update everywhere.</summary>
     private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
     internal static async Task<FileUpdater> OpenAsync(
@@ -89,41 +89,41 @@ public sealed class FileUpdater : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes at the offset. Null: it has the bytes, and takes more.</summary>
+    /// <summary>Writes the data at the offset. Returns null on success.</summary>
     public Task<TransferRefusal?> WriteAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel) =>
         StepAsync(() => StoreAsync(at, bytes, cancel));
 
-    /// <summary>Writes at the offset all that the source has.</summary>
+    /// <summary>Writes all data from the source, starting at the offset.</summary>
     public Task<TransferRefusal?> ReceiveAsync(long at, PipeReader source, CancellationToken cancel) =>
         StepAsync(() => ReceiveAllAsync(at, source, cancel));
 
-    /// <summary>Makes the changes that the source has; see <see cref="UpdateFrames"/>.</summary>
+    /// <summary>Applies the changes from the source, which are encoded as <see cref="UpdateFrames"/>.</summary>
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
         using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
         return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, StoreAsync, CutAsync, cancel));
     }
 
-    /// <summary>Reads what the file will be; 0 only at its end.</summary>
+    /// <summary>Reads the file with the pending changes applied. Returns 0 only at the end of the file.</summary>
     public Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         (_here.Capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
             ? Task.FromResult(new TransferOutcome<int>(0, refusal))
             : TransferStep.Run(_changes!.ReadAsync(into, at, cancel).AsTask());
 
-    /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
+    /// <summary>Truncates the file or extends it with zeros.</summary>
     public Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
         StepAsync(() => CutAsync(length, cancel));
 
     /// <summary>
-    /// Commits the changes so far, as <see cref="CloseAsync"/> does, and goes on. Null: it is done. After a refusal
-    /// nothing more is taken.
+    /// Commits the changes so far, like <see cref="CloseAsync"/>, but keeps the file open. Returns null on success.
+    /// After an error, no further changes are accepted.
     /// </summary>
     public Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
         StepAsync(() => _isChanged ? GoOnAsync(cancel) : Task.CompletedTask);
 
     /// <summary>
-    /// There are no more changes: they are committed. Returns when the directory has accepted them and they are on
-    /// stable storage everywhere.
+    /// Ends the update and commits the changes. Completes when the directory has accepted them and they are on stable
+    /// storage at all locations.
     /// </summary>
     public async Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel)
     {
@@ -132,7 +132,7 @@ public sealed class FileUpdater : IAsyncDisposable
         return new TransferOutcome<ReplicaRecord>(record, refusal);
     }
 
-    /// <summary>An update that was not closed, or whose end failed, leaves the file as it was.</summary>
+    /// <summary>Releases the update. If it was not closed or closing failed, the file is unchanged.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isOver)
@@ -141,7 +141,7 @@ public sealed class FileUpdater : IAsyncDisposable
         if (_changes is not null)
             await _changes.DisposeAsync();
         _gate.End(_transfer);
-        // If it could not begin, what the others hold is of an earlier try, which may be committed.
+        // If the update never started, the other locations hold data of an earlier attempt, which may be committed.
         if (IsHead && _changes is not null)
             _commit.Settle(Settlement.Drop);
     }
@@ -170,7 +170,7 @@ public sealed class FileUpdater : IAsyncDisposable
     }
 
     /// <summary>
-    /// A failure is final. The step may have left a part of its bytes, or a commit whose outcome nobody knows yet.
+    /// Runs a step. Any failure is final, since the step may leave a partial write or a commit with unknown outcome.
     /// </summary>
     private async Task<TransferRefusal?> StepAsync(Func<Task> step) => _failure ??= await TransferStep.Run(step());
 
@@ -183,7 +183,7 @@ public sealed class FileUpdater : IAsyncDisposable
                 : await ReplicaChanges.OpenAsync(_parts.Peers, _settings, to, Modified, cancel);
     }
 
-    /// <summary>A capability to read what is changed: other places have a part of it.</summary>
+    /// <summary>Creates a capability to read the old data, part of which is at other locations.</summary>
     private ChainGrant BeforeIt()
     {
         var before = _here.Capability.ToReadBasis();
@@ -234,7 +234,7 @@ public sealed class FileUpdater : IAsyncDisposable
         await BeginAsync(cancel);
     }
 
-    /// <param name="next">The open with which the client goes on; null: it does not.</param>
+    /// <param name="next">The open with which the client continues, or null if it closes the file.</param>
     private async Task<ReplicaRecord> FinishAsync(OpenId? next, CancellationToken cancel)
     {
         var record = await _changes!.CompleteAsync(cancel);
@@ -247,7 +247,7 @@ public sealed class FileUpdater : IAsyncDisposable
         return record;
     }
 
-    /// <summary>If nobody is there to say what becomes of the changes, they go again.</summary>
+    /// <summary>Hands the changes to the filesystem to await the head's commit, or discards them on failure.</summary>
     private async Task HoldAsync(ReplicaRecord record)
     {
         try
@@ -261,7 +261,7 @@ public sealed class FileUpdater : IAsyncDisposable
         }
     }
 
-    /// <summary>The other places get whole blocks, and stripes, of what the head has allowed.</summary>
+    /// <summary>Checks limits at the head only. Other locations get whole blocks or stripes it has checked.</summary>
     private void CheckSize(ulong size)
     {
         if (IsHead)

@@ -3,26 +3,26 @@ using Eos.Fst;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Changes to one file that are gathered at one data server. Nobody else sees them until they are committed. Failures
-/// that may happen are those of disks and peers. Not thread-safe.
+/// Collects changes to one file at one data server. The changes are invisible to others until they are committed.
+/// Expected failures are disk and peer errors. Not thread-safe.
 /// </summary>
 internal interface IFileChanges : IAsyncDisposable
 {
-    /// <summary>Bytes that the file will have.</summary>
+    /// <summary>The file size in bytes, with the changes applied.</summary>
     long Length { get; }
 
-    /// <summary>Reads what the file will be; 0 only at its end.</summary>
+    /// <summary>Reads the file with the changes applied. Returns 0 only at the end of the file.</summary>
     ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
 
-    /// <summary>Writes at the offset. What is skipped behind the end is zero.</summary>
+    /// <summary>Writes at the offset. A gap after the end of the file is filled with zeros.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long at, CancellationToken cancel);
 
-    /// <summary>Cuts the file, or lets it grow by bytes that are zero.</summary>
+    /// <summary>Truncates the file or extends it with zeros.</summary>
     ValueTask SetLengthAsync(long length, CancellationToken cancel);
 
     /// <summary>
-    /// There are no more changes. Returns what the file will be, when all places have them on stable storage beside the
-    /// older bytes.
+    /// Ends the update. Returns the file's new record once all locations have the changes on stable storage, next to
+    /// the old data.
     /// </summary>
     Task<ReplicaRecord> CompleteAsync(CancellationToken cancel);
 }

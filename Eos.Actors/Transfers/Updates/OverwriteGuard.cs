@@ -4,12 +4,12 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// A new replica takes the place only of an older version of its own file. After a rollback or a restore of the
-/// metadata, a disk may have newer bytes under the same file id, or those of another file.
+/// Ensures that a new replica overwrites only an older version of the same file. After a rollback or a metadata
+/// restore, a disk may hold newer data or another file's data under the same file id.
 /// </summary>
 internal static class OverwriteGuard
 {
-    /// <exception cref="EosException">EAGAIN: the write must go to another filesystem.</exception>
+    /// <exception cref="EosException">EAGAIN if the write must go to another filesystem.</exception>
     public static void Check(IFilesystemGate gate, Capability write)
     {
         if (Forbids(gate.Disk, write))
@@ -31,7 +31,7 @@ internal static class OverwriteGuard
         if (existing.Generation != write.Generation)
             return existing.Generation < write.Generation;
 
-        // A conversion changes the open, and keeps generation and content.
+        // A conversion changes the open id but keeps the generation and the content.
         var whole = existing.Stripe is null ? (existing.Size, existing.Checksum) : existing.OfFile;
         return whole is not var (size, sum) || (size == write.Content.Size && !Differ(sum, write.Content.Checksum));
     }
@@ -39,7 +39,7 @@ internal static class OverwriteGuard
     private static bool Differ(Checksum one, Checksum other) =>
         one.Type == other.Type && one.Hex.Length > 0 && other.Hex.Length > 0 && one.Hex != other.Hex;
 
-    /// <summary>A replica whose record can't be read must still be repaired.</summary>
+    /// <summary>Treats an unreadable record as missing, so that the replica can still be repaired.</summary>
     private static ReplicaRecord? FindRecord(IDisk disk, FileId file)
     {
         try

@@ -4,31 +4,30 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// The replica or stripe that an update changes at this place. Where it is missing, out of date or damaged, it is
-/// repaired from the other places, and the step that met it is done again.
+/// The local replica or stripe that an update is based on. If it is missing, outdated or damaged, it is repaired from
+/// the other locations and the failed step is retried.
 /// </summary>
 internal sealed class UpdateBasis(Admission to, TransferSettings settings)
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
 
-    /// <summary>Ends before the head takes this place for dead.</summary>
+    /// <summary>The repair timeout, which expires before the head considers this location dead.</summary>
     private TimeSpan Timeout => settings.PeerTimeout / 2 < LongestWait ? settings.PeerTimeout / 2 : LongestWait;
 
-    /// <summary>Of the older bytes, once they are prepared.</summary>
+    /// <summary>The holes in the old data. Set by <see cref="PrepareAsync"/>.</summary>
     public BlockHoles Holes { get; private set; } = BlockHoles.None;
 
     /// <summary>
-    /// Sees to it that the older bytes are kept and that their blocks have checksums, which are taken over where
-    /// nothing changes.
+    /// Ensures that the old data has its final name and has block checksums, which are reused for unchanged blocks.
     /// </summary>
-    /// <returns>What becomes their record, but for size and checksums.</returns>
+    /// <returns>The new record, except for its size and checksums.</returns>
     public async Task<ReplicaRecord> PrepareAsync(Instant modified, CancellationToken cancel)
     {
         var capability = to.Grant.Capability;
         ReplicaRecord record;
         try
         {
-            // the directory has it, or could not have allowed to change it
+            // The directory has committed the old data, or it would not have allowed the update.
             to.Gate.Disk.Keep(capability.File, capability.Updates!.Value);
             record = await ExamineAsync(cancel);
         }
@@ -57,7 +56,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         };
     }
 
-    /// <summary>Does a step that may read older bytes. Doing it twice must be harmless.</summary>
+    /// <summary>Runs an idempotent step, and retries it after a repair if it finds the old data damaged.</summary>
     public async ValueTask RunAsync(Action step, CancellationToken cancel)
     {
         try
@@ -76,7 +75,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         var capability = to.Grant.Capability;
         var disk = to.Gate.Disk;
         using var stored = disk.Open(capability.File, capability.Updates!.Value);
-        var record = stored.Record; // all of it, so that damage in it is found now
+        var record = stored.Record; // Loads the whole record, so that damage is detected now.
         if ((ulong)stored.Length != record.Size)
             throw new DiskFault(Errno.InputOutput, $"file {record.File} has another length than was stored");
         if (record.Blocks is not null)

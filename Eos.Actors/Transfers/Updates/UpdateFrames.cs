@@ -7,20 +7,20 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Changes to a file as a stream of bytes, from a client to the head and from there to the other places. Each is a
-/// header, the offset in eight bytes and the number of bytes in four, lowest first, and then those bytes. A number of
-/// -1 stands for a new length of the file, which is the offset, and no bytes follow.
+/// Encodes changes to a file as a byte stream, sent from a client to the head and on to the other locations. Each frame
+/// has a little-endian header (an 8-byte offset and a 4-byte length) followed by the data. A length of -1 sets the file
+/// size to the offset, and no data follows.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpdateFrames
 {
-    /// <summary>The type of a body that consists of them.</summary>
+    /// <summary>The media type of a request body that consists of update frames.</summary>
     public const string MediaType = "application/vnd.eos.changes";
 
     private const int HeaderSize = 12;
     private const int NewLength = -1;
 
-    /// <summary>Writes bytes at an offset.</summary>
+    /// <summary>Sends a frame that writes data at an offset.</summary>
     public static async ValueTask WriteAsync(
         Stream to,
         long offset,
@@ -32,11 +32,11 @@ public static class UpdateFrames
         await to.WriteAsync(bytes, cancel);
     }
 
-    /// <summary>Cuts the file, or lets it grow.</summary>
+    /// <summary>Sends a frame that truncates or extends the file.</summary>
     public static ValueTask WriteLengthAsync(Stream to, long length, CancellationToken cancel) =>
         to.WriteAsync(LengthHeader(length), cancel);
 
-    /// <summary>Makes all changes of a stream. EINVAL: it ends in the middle of one, or is none.</summary>
+    /// <summary>Applies all frames of a stream. Throws EINVAL if a frame is incomplete or invalid.</summary>
     internal static async Task ApplyAsync(
         IdleTimeoutReader from,
         Func<long, ReadOnlySequence<byte>, CancellationToken, Task> write,
@@ -98,10 +98,9 @@ public static class UpdateFrames
             : throw new EosException(Errno.Invalid, $"no change of a file: {length} bytes at {offset}");
     }
 
-    /// <summary>What stands before a new length, and is all of it.</summary>
+    /// <summary>Returns the complete frame that sets the file size.</summary>
     internal static byte[] LengthHeader(long length) => Header(length, NewLength);
 
-    /// <summary>What stands before the bytes.</summary>
     internal static byte[] Header(long offset, int length)
     {
         var header = new byte[HeaderSize];

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// A filesystem as an update sees it. A repair fetches the bytes that the update changes from other places, and the
-/// capability to write does not open those: it gets one to read them.
+/// Wraps a filesystem for use by an update. A repair must read the old data from other locations, which the write
+/// capability does not allow, so this class signs a read capability for it.
 /// </summary>
 internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts parts) : IFilesystemGate
 {

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`access`: who is let in, and how fast.</summary>
+/// <summary>The <c>access</c> command, which controls who may use the instance and at what rate.</summary>
 internal static class AccessCommand
 {
     public static Command Build(Session session) =>

@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `acl [-l] [-R] [--sys|--user] [--front|--position n] rule path`: one rule is changed where it is, so that changes at
-/// the same time lose nothing.
+/// The <c>acl</c> command, which lists or edits an ACL. It edits one rule at a time on the server, so concurrent
+/// changes are not lost.
 /// </summary>
 internal static class AclCommand
 {

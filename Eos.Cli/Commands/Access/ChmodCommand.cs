@@ -5,8 +5,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `chmod [-r] octal path`: permission bits. A directory goes on handing its attributes down, unless the mode has a 4
-/// in front.
+/// The <c>chmod</c> command. New subdirectories inherit a directory's attributes unless its mode has bit 4000 set.
 /// </summary>
 internal static class ChmodCommand
 {
@@ -44,7 +43,7 @@ internal static class ChmodCommand
         return command;
     }
 
-    /// <summary>EINVAL for what is no octal number of one to four digits.</summary>
+    /// <summary>Parses a mode of one to four octal digits. Fails with EINVAL for any other text.</summary>
     public static uint Bits(string typed) =>
         typed.Length is > 0 and <= 4 && typed.All(c => c is >= '0' and <= '7')
             ? Convert.ToUInt32(typed, 8)

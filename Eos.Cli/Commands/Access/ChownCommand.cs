@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`chown [-r] [-h] owner[:group]|:group path`: by names or numbers, as the instance knows them.</summary>
+/// <summary>The <c>chown</c> command. It accepts numeric ids, or names that the instance resolves.</summary>
 internal static class ChownCommand
 {
     public static Command Build(Session session)
@@ -51,7 +51,7 @@ internal static class ChownCommand
         return command;
     }
 
-    /// <summary>EINVAL for nobody, and for more than two parts.</summary>
+    /// <summary>Parses <c>user</c>, <c>user:group</c> or <c>:group</c>. Fails with EINVAL for any other text.</summary>
     public static (string User, string Group) Of(string typed) =>
         typed.Split(':') switch
         {

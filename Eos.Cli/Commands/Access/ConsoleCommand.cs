@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`console`: logins of browsers.</summary>
+/// <summary>The <c>console</c> command, which logs browsers in to and out of the web console.</summary>
 internal static class ConsoleCommand
 {
     public static Command Build(Session session)
@@ -34,7 +34,7 @@ internal static class ConsoleCommand
         return command;
     }
 
-    /// <param name="given">Null: the first node that serves names.</param>
+    /// <param name="given">The base URL for the link, or null to use the first node that has a console.</param>
     public static async Task<string> LinkAsync(EosClient client, string? given, CancellationToken cancel)
     {
         var chosen = given is null ? null : PageAt(given);
@@ -45,7 +45,7 @@ internal static class ConsoleCommand
         return $"{page}#login={records[0].ValueOf("code")}";
     }
 
-    /// <summary>The record of a node with a console, and of a running one if there is any.</summary>
+    /// <summary>Returns the record of a node that has a console, preferring one that is up.</summary>
     public static AdminRecord? FindConsole(IEnumerable<AdminRecord> records) =>
         records
             .OrderBy(node => node.ValueOf("state") != "up")

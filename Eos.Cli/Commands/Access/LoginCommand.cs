@@ -7,7 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary><c>login</c> and <c>logout</c>: the stored credential of the command line and the mount.</summary>
+/// <summary>The <c>login</c> and <c>logout</c> commands, which manage the credential for commands and mounts.</summary>
 internal static class LoginCommand
 {
     private const int DefaultPollSeconds = 5;
@@ -98,7 +98,7 @@ internal static class LoginCommand
         return command;
     }
 
-    /// <summary>A link of the console is taken with its port; a bare address gets the default port.</summary>
+    /// <summary>Parses a login URL. A console link keeps its port; a bare address gets the default port.</summary>
     internal static (Uri Node, string? Invitation, string? Fingerprint) Parse(string typed)
     {
         var text = typed.Contains("://", StringComparison.Ordinal) ? typed.Trim() : $"https://{typed}";
@@ -123,7 +123,7 @@ internal static class LoginCommand
         session.Options = session.Standing with { Timeout = session.Standing.Timeout ?? RequestTimeout };
     }
 
-    /// <summary>The node of the login first, then the others, for when it is down.</summary>
+    /// <summary>Returns the URL of the login node, followed by those of the other nodes as fallbacks.</summary>
     private static async Task<IReadOnlyList<Uri>> NodesAsync(Session session, Uri first, CancellationToken cancel)
     {
         var status = await session.Client.AdministerAsync("console", "status", [], cancel: cancel);
@@ -151,7 +151,7 @@ internal static class LoginCommand
         return request;
     }
 
-    /// <summary>The device flow of OAuth: the user confirms a code in any browser.</summary>
+    /// <summary>Runs the OAuth device flow, in which the user confirms a code in any browser.</summary>
     private static async Task<JsonObject> SignOnAsync(
         Session session,
         LoginClient client,

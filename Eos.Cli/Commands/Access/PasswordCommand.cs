@@ -3,7 +3,7 @@ using Eos.Client;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`password`: passwords for clients of HTTPS that know no other login.</summary>
+/// <summary>The <c>password</c> command, for HTTPS clients that support no other authentication method.</summary>
 internal static class PasswordCommand
 {
     public static Command Build(Session session) =>

@@ -3,7 +3,7 @@ using Eos.Client;
 
 namespace Eos.Cli.Commands;
 
-/// <summary><c>permissions posix</c>: switches a tree to POSIX permissions, after a preview.</summary>
+/// <summary>The <c>permissions</c> command, which previews and switches a tree to POSIX permissions.</summary>
 internal static class PermissionsCommand
 {
     public static Command Build(Session session)

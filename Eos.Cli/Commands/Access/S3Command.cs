@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`s3 key add|ls|show|rm`: the keys by which users sign requests of S3.</summary>
+/// <summary>The <c>s3 key</c> commands, which manage the access keys that users sign S3 requests with.</summary>
 internal static class S3Command
 {
     private const string Capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567",

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`token`: issue one, or show what one says.</summary>
+/// <summary>The <c>token</c> command, which issues or decodes a token.</summary>
 internal static class TokenCommand
 {
     public static Command Build(Session session)

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary><c>user</c> and <c>team</c>: the accounts that the instance stores.</summary>
+/// <summary>The <c>user</c> and <c>team</c> commands, which manage the accounts stored in the instance.</summary>
 internal static class UserCommand
 {
     public static Command Build(Session session) =>
@@ -133,7 +133,7 @@ internal static class UserCommand
         return command;
     }
 
-    /// <returns>Empty: the user has no open invitation.</returns>
+    /// <summary>Returns the user's invitation link, or an empty string if there is no open invitation.</summary>
     private static string InvitationOf(IReadOnlyList<AdminRecord> records)
     {
         if (records[0].ValueOf("code") is not { Length: > 0 } code)

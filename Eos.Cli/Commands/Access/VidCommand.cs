@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`vid`: rules that say who is who, who may act for whom, and how much nobody sees.</summary>
+/// <summary>The <c>vid</c> command, which manages identity mapping, impersonation and anonymous access.</summary>
 internal static class VidCommand
 {
     public static Command Build(Session session) =>

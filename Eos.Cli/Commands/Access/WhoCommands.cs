@@ -3,7 +3,8 @@ using System.CommandLine;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `whoami`, `who` and `member`: as whom the instance sees the caller, who else is there, and who is in a group.
+/// The <c>whoami</c>, <c>who</c> and <c>member</c> commands, which show the caller's identity, the active clients and
+/// group membership.
 /// </summary>
 internal static class WhoCommands
 {

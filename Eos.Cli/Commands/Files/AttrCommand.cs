@@ -7,17 +7,17 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `attr ls|get|set|rm|link|unlink|fold`: extended attributes. They are how a directory says how its files are stored,
-/// and who may do what.
+/// The <c>attr</c> command, which manages extended attributes. They control how a directory's files are stored and who
+/// may access them.
 /// </summary>
 internal static class AttrCommand
 {
     private const string LinkKey = "sys.attr.link";
 
-    /// <summary>Directories that are asked at once.</summary>
+    /// <summary>The max number of directories whose attributes are requested concurrently.</summary>
     private const int Width = 16;
 
-    /// <summary>What `default=replica` stands for, as in EOS.</summary>
+    /// <summary>The attributes that <c>default=replica</c> expands to, as in CERN EOS.</summary>
     private static readonly KeyValuePair<string, string>[] Replica =
     [
         new("sys.forced.blocksize", "4k"),
@@ -203,7 +203,7 @@ internal static class AttrCommand
         return command;
     }
 
-    /// <summary>The attributes of every directory, behind its path.</summary>
+    /// <summary>Prints the path and the attributes of every directory in a tree.</summary>
     private static async Task<int> EachAsync(Session session, string path, CancellationToken cancel)
     {
         var done = await session.Client.FindAsync(
@@ -248,7 +248,9 @@ internal static class AttrCommand
             );
     }
 
-    /// <summary>What `default=raid6` and the other erasure-coded layouts stand for, as in EOS.</summary>
+    /// <summary>
+    /// Returns the attributes that a shorthand such as <c>default=raid6</c> expands to, as in CERN EOS.
+    /// </summary>
     private static KeyValuePair<string, string>[] AttributesOf(CodedLayout layout) =>
         [
             new("sys.forced.blockchecksum", "crc32c"),
@@ -259,7 +261,7 @@ internal static class AttrCommand
             new("sys.forced.space", "default"),
         ];
 
-    /// <param name="path">Named in the output, where it is about several directories.</param>
+    /// <param name="path">The path to include in the output when several directories are listed.</param>
     private static void Print(
         Session session,
         string verb,
@@ -280,7 +282,7 @@ internal static class AttrCommand
 
     private static string Line(string key, string value) => $"{key}=\"{PlainText.OneLine(value)}\"";
 
-    /// <summary>Quotes around the whole value are not part of it; within it they are.</summary>
+    /// <summary>Removes quotes that enclose the whole value. Quotes inside the value are kept.</summary>
     private static string Unquoted(string value) =>
         value.Length >= 2 && value[0] == '"' && value[^1] == '"' ? value[1..^1] : value;
 }

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`cat path…`: the bytes, verified by the data server, to standard output.</summary>
+/// <summary>The <c>cat</c> command, which writes files to standard output. The data server verifies the data.</summary>
 internal static class CatCommand
 {
     public static Command Build(Session session)

@@ -8,7 +8,7 @@ using TreePart = Eos.Gateway.GatewayProtocol.TreePart;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `cp [-r] source… target`: between this machine and the namespace, or within it; `-` is standard input or output.
+/// The <c>cp</c> command, which copies files to, from or within Eos. <c>-</c> is standard input or output.
 /// </summary>
 internal static class CpCommand
 {

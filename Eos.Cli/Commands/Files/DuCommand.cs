@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `du [-a] [-h] [-s] [--si] path`: the sizes of trees, as their directories know them; late by some seconds.
+/// The <c>du</c> command, which prints the tree sizes that directories record. They lag by a few seconds.
 /// </summary>
 internal static class DuCommand
 {

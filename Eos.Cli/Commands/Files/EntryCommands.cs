@@ -7,8 +7,8 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `file symlink|touch|tag`, also `ln` and `touch`: entries that come without an upload, and what is said of a file's
-/// places.
+/// The <c>file symlink</c>, <c>file touch</c> and <c>file tag</c> commands, and <c>ln</c> and <c>touch</c>. They create
+/// entries without an upload, or edit a file's locations.
 /// </summary>
 internal static class EntryCommands
 {
@@ -37,7 +37,7 @@ internal static class EntryCommands
         return command;
     }
 
-    /// <summary>A file that is missing is made for its lock.</summary>
+    /// <summary>Locks or unlocks a file. Locking creates the file if it does not exist.</summary>
     private static async Task<GatewayProtocol.Report> LockAsync(
         Session session,
         bool locks,

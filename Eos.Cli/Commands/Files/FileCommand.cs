@@ -6,7 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`fileinfo path`, also `info` and `file info`: the whole record of a file or directory.</summary>
+/// <summary>
+/// The <c>file</c> command, and <c>fileinfo</c> (also <c>info</c> and <c>file info</c>), which prints all metadata of a
+/// file or directory.
+/// </summary>
 internal static class FileCommand
 {
     public static Command Build(Session session)
@@ -102,7 +105,7 @@ internal static class FileCommand
         }
     }
 
-    /// <summary>Only its server knows whether a small replica lies in a pack.</summary>
+    /// <summary>Queries the data servers of a small file, because only they record which replicas are packed.</summary>
     private static async Task<IReadOnlyList<ReplicaState>?> AskServersAsync(
         Session session,
         IFinal found,

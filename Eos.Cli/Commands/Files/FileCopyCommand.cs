@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `file copy [-f] [-s] [-c] source target`: one file within the namespace. The bytes pass through the client.
+/// The <c>file copy</c> command, which copies one file within Eos. The data passes through the client.
 /// </summary>
 internal static class FileCopyCommand
 {

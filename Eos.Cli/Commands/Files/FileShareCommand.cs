@@ -6,14 +6,14 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `file share path [lifetime]`: a link by which whoever has it reads the file until it expires. It carries a token;
-/// `space.token.generation` revokes all of them.
+/// The <c>file share</c> command, which creates a link that lets anyone read a file until it expires. The link contains
+/// a token; changing <c>space.token.generation</c> revokes all such links.
 /// </summary>
 internal static class FileShareCommand
 {
     private const string DefaultLifetime = "28d";
 
-    /// <summary>For all but root.</summary>
+    /// <summary>The max lifetime of a link for users other than root.</summary>
     private static readonly TimeSpan LongestLife = TimeSpan.FromDays(90);
 
     public static Command Build(Session session)
@@ -79,9 +79,7 @@ internal static class FileShareCommand
     private static string Assert(string? token) =>
         token ?? throw new EosException(Errno.BadMessage, "the answer has no token");
 
-    /// <summary>
-    /// The host that is asked, with the port that `eos.http.mgm-port` has where nothing is configured.
-    /// </summary>
+    /// <summary>Returns the host of the first endpoint, with the default value of <c>eos.http.mgm-port</c>.</summary>
     private static string DefaultEndpoint(Session session)
     {
         var place = session.Options.Endpoints[0];

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `ls [-lyaichdnFsNrtR] [path]`, page by page: a long directory begins to print before it is read to its end.
+/// The <c>ls</c> command. It reads page by page, so output starts before a large directory is fully read.
 /// </summary>
 internal static class LsCommand
 {
@@ -176,12 +176,12 @@ internal static class LsCommand
                 yield return entry;
             }
             if (found)
-                yield break; // else the refusal names what was typed
+                yield break; // Without a match, the listing below reports an error for the literal path.
         }
         var first = true;
         await foreach (var entry in session.Client.ListAsync(path, detailed, cancel))
         {
-            // a file lists itself: then there is no directory whose dots could be shown
+            // If the path is a file, it is listed alone, without "." and "..".
             if (first && all && !(entry.Kind != EntryKind.Directory && entry.Name == RemotePath.Name(path)))
                 foreach (var dots in await DotsAsync(session, path, cancel))
                     yield return dots;

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`mkdir [-p] path…`: silent on success.</summary>
+/// <summary>The <c>mkdir</c> command. It prints nothing on success.</summary>
 internal static class MkdirCommand
 {
     public static Command Build(Session session)

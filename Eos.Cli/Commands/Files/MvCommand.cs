@@ -3,8 +3,8 @@ using System.CommandLine;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `mv`, which replaces files and puts things into directories, and `file rename`, which refuses a name that is there;
-/// `file rename_with_symlink` leaves a link behind.
+/// The rename commands. <c>mv</c> replaces files and moves entries into directories, <c>file rename</c> fails if the
+/// new name exists, and <c>file rename_with_symlink</c> leaves a symbolic link behind.
 /// </summary>
 internal static class MvCommand
 {

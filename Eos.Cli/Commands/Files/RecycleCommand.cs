@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`recycle`: the recycle bin.</summary>
+/// <summary>The <c>recycle</c> command, which manages the recycle bin.</summary>
 internal static class RecycleCommand
 {
     private const string Attribute = "sys.recycle";
@@ -71,7 +71,9 @@ internal static class RecycleCommand
             },
         ];
 
-    /// <summary>The bin first, then the attribute by which everything below belongs to it.</summary>
+    /// <summary>
+    /// Builds <c>recycle project</c>, which creates a bin and then assigns the tree to it by attribute.
+    /// </summary>
     private static Command ProjectVerb(Session session)
     {
         var path = new Option<string>("--path")

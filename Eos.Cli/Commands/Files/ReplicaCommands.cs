@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`file adjustreplica|verify|check|drop|replicate|move|layout`: the replicas of a file.</summary>
+/// <summary>The <c>file</c> subcommands that check, create, move and remove the replicas of a file.</summary>
 internal static class ReplicaCommands
 {
     public static IEnumerable<Command> All(Session session) =>
@@ -314,7 +314,7 @@ internal static class ReplicaCommands
         && (!tags.Size || state.IsStripe || state.Size == file.File.Content.Size)
         && (!tags.Checksum || state.Checksum.Hex.Length == 0 || state.Checksum == file.File.Content.Checksum);
 
-    /// <summary>What `file check` compares and prints.</summary>
+    /// <summary>The tags that select what <c>file check</c> compares and prints.</summary>
     private sealed record CheckTags(bool Size, bool Checksum, bool Count, bool OnlyErrors, bool Silent)
     {
         public static readonly CheckTags All = new(true, true, true, false, false);

@@ -10,8 +10,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `rm [-r] path…`: files, with -r whole trees. A tree near the root, and trees that a pattern names and no bin keeps,
-/// are removed only after a question, or with an option that answers it.
+/// The <c>rm</c> command, which removes files or, with <c>-r</c>, trees. It requires confirmation or
+/// <c>--no-confirmation</c> for a tree near the root, and for trees that match a wildcard and bypass the recycle bin.
 /// </summary>
 internal static class RmCommand
 {
@@ -88,7 +88,8 @@ internal static class RmCommand
                     }
                     catch (EosException failure) when (failure.Why != Errno.NoNetwork)
                     {
-                        code = Failure.Report(session.Terminal, session.Options.Form, failure); // the other paths go on
+                        // Continue with the other paths.
+                        code = Failure.Report(session.Terminal, session.Options.Form, failure);
                     }
                 }
                 return code;
@@ -99,7 +100,7 @@ internal static class RmCommand
 
     private static async Task<bool> IsNearRootAsync(Session session, string path, CancellationToken cancel)
     {
-        // the number of a directory does not say where it is
+        // Resolve a directory id to its path, to find its depth.
         var info = EntryNumber.IsOne(path) ? await session.Client.InfoAsync(path, cancel) : null;
         if (info is DirectoryInformation named)
             path = named.Path;

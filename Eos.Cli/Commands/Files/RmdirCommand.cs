@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`rmdir path…`: empty directories only, silent on success.</summary>
+/// <summary>The <c>rmdir</c> command, which removes empty directories. It prints nothing on success.</summary>
 internal static class RmdirCommand
 {
     public static Command Build(Session session)

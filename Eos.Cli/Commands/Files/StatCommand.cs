@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `stat [-f|-d] path`: whether it is there and what it is. A missing one is EFAULT (14), as in EOS; -f and -d answer
-/// by exit code only.
+/// The <c>stat</c> command, which prints the type and size of an entry. A missing path fails with EFAULT (14), as in
+/// CERN EOS. With <c>-f</c> or <c>-d</c>, only the exit code is set.
 /// </summary>
 internal static class StatCommand
 {
@@ -38,7 +38,7 @@ internal static class StatCommand
         return command;
     }
 
-    /// <summary>`  File: '/eos/dev/x'  Size: 12            12 regular file`.</summary>
+    /// <summary>Formats an entry as a line such as <c>File: '/eos/dev/x' Size: 12 12 regular file</c>.</summary>
     internal static string Text(string path, Entry entry) =>
         entry.Kind != EntryKind.File
             ? $"  File: '{path}' {(entry.Kind == EntryKind.Directory ? "directory" : "symbolic link")}"
@@ -59,7 +59,7 @@ internal static class StatCommand
         }
     }
 
-    /// <summary>A symbolic link whose target is missing; null: there is none.</summary>
+    /// <summary>Returns the entry of a dangling symbolic link, or null if the path is not a link.</summary>
     private static async Task<Entry?> FindLinkAsync(Session session, string path, CancellationToken cancel)
     {
         try

@@ -7,7 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`sync source target`: makes a tree like another, into Eos and out of it.</summary>
+/// <summary>The <c>sync</c> command, which makes one tree match another, copying into or out of Eos.</summary>
 internal static class SyncCommand
 {
     private const string Description =
@@ -129,7 +129,7 @@ internal static class SyncCommand
     private static ISyncSource Connect(string url, string? endpoint, BareEntries bare) =>
         XRootDDirectory.IsUrl(url) ? XRootDDirectory.Connect(url, bare) : S3Directory.Connect(url, endpoint, bare);
 
-    /// <param name="creator">Null: the caller is root.</param>
+    /// <param name="creator">The caller's uid and gid, or null if the caller is root.</param>
     private static Owner OwnerOf(string? given, Owner? creator) =>
         given?.Split(':') switch
         {
@@ -156,7 +156,7 @@ internal static class SyncCommand
         }
     }
 
-    /// <returns>Null: the caller is root.</returns>
+    /// <summary>Returns the caller's uid and gid, or null if the caller is root.</summary>
     private static async Task<Owner?> FindCreatorAsync(Session session, CancellationToken cancel)
     {
         if (
@@ -171,7 +171,7 @@ internal static class SyncCommand
         uint IdOf(string key) => uint.Parse(who[key]!, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The directory in which the top of a tree has a name. A local top may be a symbolic link.</summary>
+    /// <summary>Opens the directory that contains the root of a tree. A local root may be a symbolic link.</summary>
     private static ISyncDirectory OpenParent(Session session, Place top, Owner? creator, out string name)
     {
         if (top.Kind == PlaceKind.Remote)

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`evict` and `file workflow`.</summary>
+/// <summary>The <c>evict</c> and <c>file workflow</c> commands, for files that are archived on tape.</summary>
 internal static class TapeCommands
 {
     public static Command Evict(Session session)
@@ -46,7 +46,8 @@ internal static class TapeCommands
                     }
                     catch (EosException failure) when (failure.Why != Errno.NoNetwork)
                     {
-                        code = Failure.Report(session.Terminal, session.Options.Form, failure); // the other paths go on
+                        // Continue with the other paths.
+                        code = Failure.Report(session.Terminal, session.Options.Form, failure);
                     }
                 }
                 var what = fs is null ? "all disk replicas" : $"the replica on filesystem {fs}";

@@ -4,19 +4,19 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `ls -R`: a directory, then those in it, each under its path. The first pages of those that come next are fetched
-/// ahead.
+/// Implements <c>ls -R</c>: lists a directory and then its subdirectories, each under its path. The first pages of
+/// upcoming directories are prefetched.
 /// </summary>
 internal sealed class TreeListing(Session session, bool isDetailed, bool all)
 {
-    /// <summary>Directories whose first page is fetched ahead.</summary>
+    /// <summary>The number of directories whose first page is prefetched.</summary>
     private const int Ahead = 8;
 
     private readonly Stack<(string Path, string Shown)> _next = new();
     private readonly Dictionary<string, (IAsyncEnumerator<Entry> Entries, Task<bool> First)> _begun = [];
 
-    /// <summary>The exit code: the errno of the last directory that could not be listed.</summary>
-    /// <param name="print">Takes the line above a directory and its entries.</param>
+    /// <summary>Lists the tree and returns the errno of the last directory that failed, or 0.</summary>
+    /// <param name="print">Prints the heading and the entries of one directory.</param>
     public async Task<int> RunAsync(
         string path,
         string shown,

@@ -9,14 +9,14 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`file version|versions|purge`: earlier contents of a file.</summary>
+/// <summary>
+/// The <c>file version</c>, <c>file versions</c> and <c>file purge</c> commands, which manage file versions.
+/// </summary>
 internal static class VersionsCommand
 {
     public static IEnumerable<Command> All(Session session) => [Version(session), Versions(session), Purge(session)];
 
-    /// <summary>
-    /// The bytes pass through this process: the file gets the same content again, and what it was becomes a version.
-    /// </summary>
+    /// <summary>Builds <c>file version</c>, which rewrites the file through this process to create a version.</summary>
     private static Command Version(Session session)
     {
         var path = new Argument<string>("path");
@@ -120,7 +120,7 @@ internal static class VersionsCommand
                 }
                 catch (EosException none) when (none.Why == Errno.NoEntry)
                 {
-                    // the file has no versions: nothing to list
+                    // The file has no versions, so there is nothing to list.
                 }
                 Printing.Rows(session, form, rows);
                 return 0;

@@ -5,13 +5,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The options of `find` that do something with what is found instead of printing it.</summary>
+/// <summary>The <c>find</c> options that act on the matches instead of printing them.</summary>
 internal sealed class FindAction
 {
-    /// <summary>An unfinished upload this old is nobody's any more.</summary>
+    /// <summary>The age after which an unfinished atomic upload is considered abandoned.</summary>
     private static readonly TimeSpan AtomicAge = TimeSpan.FromDays(1);
 
-    /// <summary>What is done at once.</summary>
+    /// <summary>The max number of entries that are processed concurrently.</summary>
     private const int Width = 16;
 
     private readonly Option<bool> _balance = new("-b")
@@ -86,9 +86,7 @@ internal sealed class FindAction
             row => row.Kind == EntryKind.File
         );
 
-    /// <summary>
-    /// Does something with each file of a tree, several at a time, and prints the lines that it gives.
-    /// </summary>
+    /// <summary>Runs an action concurrently on the files of a tree and prints the lines that it returns.</summary>
     public static Task<int> EachFileAsync(
         Session session,
         string path,
@@ -144,8 +142,8 @@ internal sealed class FindAction
     }
 
     /// <summary>
-    /// Does something with each entry, several at a time; the walk waits meanwhile. A failure is told and does not stop
-    /// the others.
+    /// Runs an action concurrently on each batch of matches, pausing the traversal meanwhile. A failure is reported and
+    /// does not stop the other entries.
     /// </summary>
     private static async Task<int> EachAsync(
         Session session,
@@ -184,7 +182,7 @@ internal sealed class FindAction
                             lock (printing)
                             {
                                 if (failure.Why == Errno.NoEntry)
-                                    return; // somebody was faster
+                                    return; // The entry was removed concurrently.
                                 code = (int)failure.Why;
                                 session.Terminal.WriteFailure(failure.Why, failure.Message);
                             }

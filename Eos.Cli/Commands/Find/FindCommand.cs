@@ -6,8 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `find [path]`, also `newfind` and `oldfind`: walks a tree in the order of names and prints what fits. The gateway
-/// walks and filters; nothing else is sent.
+/// The <c>find</c> command (also <c>newfind</c> and <c>oldfind</c>), which prints the matches in a tree in name order.
+/// The gateway traverses and filters the tree, and sends only the matches.
 /// </summary>
 internal static class FindCommand
 {
@@ -76,7 +76,7 @@ internal static class FindCommand
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>What failed on the way is told on standard error; the walk goes on.</summary>
+    /// <summary>Prints the errors in a partial result to standard error. They do not stop the traversal.</summary>
     internal static void Complain(Session session, TreePart part)
     {
         foreach (var fault in part.Faults)

@@ -5,10 +5,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The options of `find` that say what is looked for.</summary>
+/// <summary>The <c>find</c> options that select which entries match.</summary>
 internal sealed class FindFilter
 {
-    /// <summary>How `--ctime ±n` is spelled for the parser, because `--ctime` alone prints the time.</summary>
+    /// <summary>
+    /// The parser's name for <c>--ctime ±n</c>, because <c>--ctime</c> without a value prints the time.
+    /// </summary>
     public const string Changed = "--ctime-days";
 
     /// <inheritdoc cref="Changed"/>
@@ -91,7 +93,7 @@ internal sealed class FindFilter
             command.Options.Add(option);
     }
 
-    /// <param name="now">What ages are counted from.</param>
+    /// <param name="now">The time from which ages are measured.</param>
     public FindQuery Query(ParseResult parsed, Instant now)
     {
         var files = parsed.GetValue(_files);
@@ -155,7 +157,9 @@ internal sealed class FindFilter
         return (typed[..equals], typed[(equals + 1)..]);
     }
 
-    /// <summary>`+3`: more than three days ago; `-3`: less.</summary>
+    /// <summary>
+    /// Parses an age: <c>+3</c> means more than three days ago, and <c>-3</c> less than three days ago.
+    /// </summary>
     private static (Instant? Before, Instant? After) Age(string? typed, Instant now)
     {
         if (typed is null)

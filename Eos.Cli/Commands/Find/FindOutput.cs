@@ -3,10 +3,10 @@ using Eos.Cli.Render;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The options of `find` that say what is printed of each entry.</summary>
+/// <summary>The <c>find</c> options that select what is printed for each entry.</summary>
 internal sealed class FindOutput
 {
-    /// <summary>Options that add a key, in the order in which they are printed.</summary>
+    /// <summary>The options that add a field to the output, in output order.</summary>
     private static readonly (string Key, string Description)[] Keys =
     [
         ("size", "The size (the tree size for a directory)."),
@@ -86,7 +86,7 @@ internal sealed class FindOutput
             command.Options.Add(option);
     }
 
-    /// <summary>Null: a count is all that is wanted.</summary>
+    /// <summary>Returns the output style, or null if only a count is requested.</summary>
     public FindStyle? Style(ParseResult parsed)
     {
         if (parsed.GetValue(_count))

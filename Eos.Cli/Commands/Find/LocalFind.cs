@@ -5,15 +5,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>
-/// `find file:path`: the same walk over this machine, by what a local file system can tell: kind, name and depth.
-/// </summary>
+/// <summary>Implements <c>find file:path</c>, which searches the local file system by type, name and depth.</summary>
 internal static class LocalFind
 {
     public static bool IsMeant(string typed) => typed.StartsWith("file:", StringComparison.Ordinal);
 
-    /// <param name="query">Null: more is wanted than can be told of a local file.</param>
-    /// <param name="isCount">A count is all that is wanted.</param>
+    /// <param name="query">The filter, or null if the options are not supported for local files.</param>
+    /// <param name="isCount">Whether to print only the number of matches.</param>
     public static int Run(Session session, Form form, string typed, FindQuery? query, bool isCount)
     {
         if (

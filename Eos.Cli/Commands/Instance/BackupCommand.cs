@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`backup …`: checkpoints of the metadata.</summary>
+/// <summary>The <c>backup</c> command, which creates, lists and verifies metadata backups.</summary>
 internal static class BackupCommand
 {
     public static Command Build(Session session)
@@ -24,7 +24,7 @@ internal static class BackupCommand
         return Job(session, command, "");
     }
 
-    /// <summary>Asks again for as long as the node says that the job runs.</summary>
+    /// <summary>Makes a command start a backup job and poll the node until the job finishes.</summary>
     private static Command Job(Session session, Command command, string verb)
     {
         var folder = new Option<string>("--folder")

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`config`: the configuration of the instance, which every node follows.</summary>
+/// <summary>The <c>config</c> command, which manages the configuration that all nodes share.</summary>
 internal static class ConfigCommand
 {
     public static Command Build(Session session) =>

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`fusex`: the mounts of the instance, their leases and locks.</summary>
+/// <summary>The <c>fusex</c> command, which manages the mounts of the instance and their leases and locks.</summary>
 internal static class FusexCommand
 {
     private const string Locks = "sys.eos.locks";

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`health`: what is wrong with the instance, and which files suffer.</summary>
+/// <summary>The <c>health</c> command, which reports problems with the instance and the affected files.</summary>
 internal static class HealthCommand
 {
     private static readonly (string Section, string About)[] Sections =
@@ -28,14 +28,14 @@ internal static class HealthCommand
         return command;
     }
 
-    /// <summary>The files that are not healthy, read page by page.</summary>
+    /// <summary>Returns the records of unhealthy files, reading them page by page.</summary>
     public static IAsyncEnumerable<AdminRecord> UnhealthyAsync(
         Session session,
         CancellationToken cancel,
         bool onlyIncomplete = false
     ) => Reports.PagesAsync(session, "health", "files", onlyIncomplete ? [new("incomplete", "")] : [], cancel);
 
-    /// <summary>`tracker` and `space tracker`.</summary>
+    /// <summary>Builds the <c>tracker</c> command, which is also available as <c>space tracker</c>.</summary>
     public static Command Tracker(Session session) =>
         Listing(
             session,
@@ -44,7 +44,7 @@ internal static class HealthCommand
             _ => null
         );
 
-    /// <summary>The first record is the summary, and each other one a problem or a group.</summary>
+    /// <summary>Checks whether there are problems and all are transient, ignoring summary and group records.</summary>
     private static bool HasOnlyTransientProblems(Report report) =>
         report.Records.Skip(1).Where(record => record.ValueOf("contention").Length == 0).ToList() is [_, ..] problems
         && problems.TrueForAll(problem => problem.ValueOf("transient") == "1");

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`io`: what clients read and write, and their limits.</summary>
+/// <summary>The <c>io</c> command, which monitors and limits client I/O.</summary>
 internal static class IoCommand
 {
     private const string Noun = "io";
@@ -139,7 +139,7 @@ internal static class IoCommand
         }
     }
 
-    /// <summary>The hidden ones are those of CERN's EOS that the node refuses with a reason.</summary>
+    /// <summary>Returns the shaping options. The node rejects the hidden CERN EOS options with a reason.</summary>
     private static Option[] Settings() =>
         [
             Value("--limits", "Whether limits are enforced: `enabled` or `disabled`."),

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`debug` and `rtlog`: how much the nodes log, and what they logged last.</summary>
+/// <summary>The <c>debug</c> and <c>rtlog</c> commands, which set log levels and print recent log messages.</summary>
 internal static class LogCommands
 {
     public static Command BuildDebug(Session session)

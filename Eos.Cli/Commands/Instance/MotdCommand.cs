@@ -2,7 +2,9 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`motd [file]`: the message of the day; with a file of this machine it becomes that (root only).</summary>
+/// <summary>
+/// The <c>motd</c> command, which prints the message of the day or sets it from a local file (root only).
+/// </summary>
 internal static class MotdCommand
 {
     public static Command Build(Session session)
@@ -26,7 +28,7 @@ internal static class MotdCommand
                         cancel: cancel
                     )
                     : await session.Client.AdministerAsync("motd", "", [], cancel: cancel);
-                // Only root writes the message, which may have colors.
+                // The message is not escaped: it may contain color codes, and only root can set it.
                 if (form == Form.Human)
                     session.Out.Write(string.Concat(report.Lines.Select(line => line + "\n")));
                 else

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`qdb …`: the members of the metadata store.</summary>
+/// <summary>The <c>qdb</c> command, which manages the members of the metadata store.</summary>
 internal static class QdbCommand
 {
     public static Command Build(Session session) =>

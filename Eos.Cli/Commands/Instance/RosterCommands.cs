@@ -4,12 +4,14 @@ using Eos.Cli.Render;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`key`, `upgrade` and `node drain|resume|forget`: they wait until all nodes have followed.</summary>
+/// <summary>
+/// The <c>key</c>, <c>upgrade</c> and <c>node drain|resume|forget</c> commands, which wait for all nodes.
+/// </summary>
 internal static class RosterCommands
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A command that waits longer for the same thing says what it is.</summary>
+    /// <summary>The time after which a command without a progress line prints what it is waiting for.</summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(7);
 
     public static Command Key(Session session) =>
@@ -107,7 +109,7 @@ internal static class RosterCommands
         return command;
     }
 
-    /// <summary>Asks until the answer names nothing that it waits for.</summary>
+    /// <summary>Repeats a request until the response reports nothing left to wait for.</summary>
     private static async Task<Gateway.GatewayProtocol.Report> RepeatAsync(
         Session session,
         (string Noun, string Verb) name,

@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`service …`: what runs by itself.</summary>
+/// <summary>The <c>service</c> command, which manages the background services.</summary>
 internal static class ServiceCommand
 {
     public static Command Build(Session session) =>
@@ -56,8 +56,8 @@ internal static class ServiceCommand
             Reports.Verb(session, "service", "release", "Resume automatic deletion after a restore or a clock jump."),
         };
 
-    /// <summary>Returns when a file has no job in the queue of a service any more.</summary>
-    /// <exception cref="EosException">The job has failed.</exception>
+    /// <summary>Waits until the queue of a service has no job for the file.</summary>
+    /// <exception cref="EosException">The job failed.</exception>
     public static async Task WaitAsync(Session session, string service, string fxid, CancellationToken cancel)
     {
         using var progress = new ProgressLine(session);

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`top`: who reads and writes most, again and again.</summary>
+/// <summary>The <c>top</c> command, which periodically shows the users and applications with the most I/O.</summary>
 internal static class TopCommand
 {
     private const int WindowSeconds = 5;

@@ -5,10 +5,10 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`version [-f]`: of the instance and of this client.</summary>
+/// <summary>The <c>version</c> command, which prints the versions of the instance and of this client.</summary>
 internal static class VersionCommand
 {
-    /// <summary>The hidden option that <c>eos --version</c> stands for.</summary>
+    /// <summary>The hidden option that <c>eos --version</c> passes, so that it works without an instance.</summary>
     public const string InstanceIsOptional = "--optional-instance";
 
     private static readonly TimeSpan OptionalWait = TimeSpan.FromSeconds(3);
@@ -78,7 +78,7 @@ internal static class VersionCommand
             ?.InformationalVersion
         ?? "0";
 
-    /// <summary>`0.1.0+abc` is version 0.1.0, release abc; without a release, 1.</summary>
+    /// <summary>Splits <c>0.1.0+abc</c> into version 0.1.0 and release abc. The default release is 1.</summary>
     private static (string Version, string Release) Split(string whole) =>
         whole.IndexOf('+', StringComparison.Ordinal) is var plus and > 0
             ? (whole[..plus], whole[(plus + 1)..])

@@ -7,27 +7,28 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// How far an `ns check` has come, with all that it has found. It is stored as an attribute of the root directory, so
-/// that the next check of the same slots goes on from there, on whatever machine. The position of a running check is
-/// left alone.
+/// Saves the position and findings of <c>ns check</c> in an attribute of the root directory, so that the next check of
+/// the same slots can resume on any machine. The position of another running check is not overwritten.
 /// </summary>
-/// <param name="slots">Empty: all.</param>
+/// <param name="slots">The slot range, or an empty string for all slots.</param>
 internal sealed class CheckProgress(EosClient client, IClock clock, string slots, TimeSpan storeEvery)
 {
     public const string Key = "sys.check.progress";
 
     public static readonly TimeSpan StoreEvery = TimeSpan.FromSeconds(10);
 
-    /// <summary>An older check says too little about the namespace of today.</summary>
+    /// <summary>
+    /// The max age of a resumable position. Older results say too little about the current namespace.
+    /// </summary>
     public static readonly TimeSpan Life = TimeSpan.FromDays(1);
 
-    /// <summary>A check that is so late with its next position has ended.</summary>
+    /// <summary>The time by which a check may miss its next save before it is considered stopped.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
 
-    /// <summary>So long an interrupted check tries to say that it has ended.</summary>
+    /// <summary>The timeout for an interrupted check to release its saved position.</summary>
     private static readonly TimeSpan ReleaseWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>Beyond so many bytes the stored position stays, so that no difference is lost.</summary>
+    /// <summary>The max size of the findings, in bytes. Beyond it the position stays, so that none are lost.</summary>
     private const int MaxBytes = 32 << 10;
 
     private readonly string _key = slots.Length == 0 ? Key : $"{Key}.{slots}";
@@ -38,13 +39,13 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
     private Position? _last;
     private int _bytes;
 
-    /// <summary>What the check had done before this run.</summary>
+    /// <summary>The progress of the interrupted check that this run resumes.</summary>
     public Position Earlier { get; private set; } = new("", 0, 0, [], 0);
 
-    /// <summary>Another check that held the position when this one began.</summary>
+    /// <summary>The other running check that held the position when this check started, if any.</summary>
     public CheckRun? Other { get; private set; }
 
-    /// <param name="goesOn">False: a stored position is not used.</param>
+    /// <param name="goesOn">Whether to resume from the saved position.</param>
     public async Task LoadAsync(bool goesOn, CancellationToken cancel)
     {
         Position? stored = null;
@@ -58,7 +59,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
         await StoreAsync(Held(stored), cancel);
     }
 
-    /// <summary>Takes a part whose differences are printed. Nobody waits for the store.</summary>
+    /// <summary>Records a partial result that has been printed, and periodically saves it in the background.</summary>
     public void Note(GatewayProtocol.TreePart part, CancellationToken cancel)
     {
         Add(part.Faults.Select(fault => fault.Text));
@@ -73,7 +74,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
             _storing = StoreAsync(Held(_last), cancel);
     }
 
-    /// <summary>The check is interrupted: the next one may go on at once.</summary>
+    /// <summary>Releases the position after an interruption, so that the next check can resume immediately.</summary>
     public async Task ReleaseAsync()
     {
         using var limit = new CancellationTokenSource(ReleaseWithin);
@@ -82,7 +83,9 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
             await StoreAsync(_last with { Holder = null }, limit.Token);
     }
 
-    /// <summary>The check has ended: the next one begins again.</summary>
+    /// <summary>
+    /// Removes the position after a complete check, so that the next check starts from the beginning.
+    /// </summary>
     public async Task RemoveAsync(CancellationToken cancel)
     {
         await _storing;
@@ -105,7 +108,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
     private async Task<string?> ReadAsync(CancellationToken cancel) =>
         (await client.AttributesAsync("/", cancel)).GetValueOrDefault(_key);
 
-    /// <summary>Two checks may both find it free; the later one keeps it. Each position is true in itself.</summary>
+    /// <summary>Saves a position unless another check holds it. A race is harmless: either position is valid.</summary>
     private Task StoreAsync(Position position, CancellationToken cancel) =>
         TryAsync(async () =>
         {
@@ -135,7 +138,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
         }
         catch (Exception refused) when (refused is EosException or OperationCanceledException)
         {
-            // a namespace that is full or damaged is checked all the same
+            // Saving progress is optional, so that a full or damaged namespace can still be checked.
         }
     }
 
@@ -148,11 +151,11 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
         }
     }
 
-    /// <param name="At">As `--after` takes it.</param>
-    /// <param name="Stored">Seconds since 1970.</param>
+    /// <param name="At">The position, in the format of <c>--after</c>.</param>
+    /// <param name="Stored">The time of saving, in Unix seconds.</param>
     public sealed record Position(string At, ulong Files, ulong Directories, string[] Differences, long Stored)
     {
-        /// <summary>Null: its check has said that it has ended.</summary>
+        /// <summary>The check that holds the position, or null if it was released.</summary>
         public CheckRun? Holder { get; init; }
     }
 }

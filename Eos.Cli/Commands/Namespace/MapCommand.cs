@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`map ls|link|unlink`: paths that begin with one prefix mean another, for all clients.</summary>
+/// <summary>The <c>map</c> command, which maps one path prefix to another for all clients.</summary>
 internal static class MapCommand
 {
     public static Command Build(Session session) =>

@@ -6,7 +6,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `ns benchmark threads directories files`: makes, looks at, lists and removes so many entries, from this client.
+/// The <c>ns benchmark</c> command, which creates, stats, lists and removes entries from this client.
 /// </summary>
 internal static class NsBenchmark
 {

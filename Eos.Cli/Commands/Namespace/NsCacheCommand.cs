@@ -3,8 +3,8 @@ using System.CommandLine;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `ns cache set|drop|drop-single-file|drop-single-container`: what gateways remember of directories, and directories
-/// that are awake.
+/// The <c>ns cache</c> commands, which manage the gateways' directory caches and the directories that are loaded in
+/// memory.
 /// </summary>
 internal static class NsCacheCommand
 {

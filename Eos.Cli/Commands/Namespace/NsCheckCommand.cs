@@ -7,9 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>
-/// `ns check`: compares everything with what is said of it elsewhere. Exit code 1 if anything differs.
-/// </summary>
+/// <summary>The <c>ns check</c> command, which checks namespace consistency. It exits with 1 on a difference.</summary>
 internal static class NsCheckCommand
 {
     public static Command Build(Session session)
@@ -98,7 +96,7 @@ internal static class NsCheckCommand
         return command;
     }
 
-    /// <summary>Returns the position at which the check of a random sample begins.</summary>
+    /// <summary>Chooses a random range of slots and returns the position at which its check starts.</summary>
     private static string ChooseSample(Session session, string text)
     {
         var isNumber = double.TryParse(
@@ -117,11 +115,11 @@ internal static class NsCheckCommand
         return $"{range}@";
     }
 
-    /// <summary>Empty: the position is one of a whole check.</summary>
+    /// <summary>Returns the slot range of a position, or an empty string if it belongs to a full check.</summary>
     private static string SlotsOf(string position) => position is [>= '0' and <= '9', ..] ? position.Split('@')[0] : "";
 
-    /// <summary>A namespace without differences may still name files that lack copies.</summary>
-    /// <returns>False: files are lost.</returns>
+    /// <summary>Warns about files that lack copies, which can occur even in a consistent namespace.</summary>
+    /// <returns>False if any files are lost.</returns>
     private static async Task<bool> WarnOfFilesAsync(Session session, CancellationToken cancel)
     {
         var health = (await session.Client.AdministerAsync("health", "", [], null, cancel)).Records;
@@ -130,8 +128,10 @@ internal static class NsCheckCommand
         return health.All(record => record.ValueOf("files.lost") is "" or "0");
     }
 
-    /// <summary>Tells of totals that are on their way, and where to go on if it is interrupted.</summary>
-    /// <param name="first">Where it begins if no position is named or stored.</param>
+    /// <summary>
+    /// Runs the check. Reports directory totals that are still pending, and how to resume if interrupted.
+    /// </summary>
+    /// <param name="first">The start position if none was specified or saved.</param>
     private static async Task<GatewayProtocol.TreeDone> CheckAsync(
         Session session,
         string named,
@@ -194,7 +194,7 @@ internal static class NsCheckCommand
             progress.Show(
                 $"checked {earlier.Files + part.Files} files, {earlier.Directories + part.Directories} directories"
             );
-            if (named.Length == 0) // else nobody knows what was found before
+            if (named.Length == 0) // With an explicit start position, the earlier findings are unknown.
                 stored.Note(part, cancel);
             unsettled += part.Rows.Length;
             example = part.Rows.IsEmpty ? example : part.Rows[0].Path;

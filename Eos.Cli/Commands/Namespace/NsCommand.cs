@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`ns [-m]` and what stands behind it.</summary>
+/// <summary>The <c>ns</c> command, which prints the namespace status, and its subcommands.</summary>
 internal static class NsCommand
 {
     public static Command Build(Session session)

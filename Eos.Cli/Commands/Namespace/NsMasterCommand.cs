@@ -4,8 +4,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `ns master [node|--log|--log-clear|--enable|--disable]`: who acts for the instance. Without anything: the log of its
-/// changes.
+/// The <c>ns master</c> command, which manages the master role. Without arguments, it prints the log of master changes.
 /// </summary>
 internal static class NsMasterCommand
 {

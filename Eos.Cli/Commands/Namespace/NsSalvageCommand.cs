@@ -4,7 +4,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`ns salvage`: brings names and bytes together. Exit code 1 if some could not be.</summary>
+/// <summary>
+/// The <c>ns salvage</c> command, which reconciles the namespace with the data on the disks. It exits with 1 if any
+/// file could not be reconciled.
+/// </summary>
 internal static class NsSalvageCommand
 {
     public static Command Build(Session session)
@@ -78,7 +81,7 @@ internal static class NsSalvageCommand
         return isWhole && !counts.ContainsKey("failed") ? 0 : 1;
     }
 
-    /// <summary>Waits up to a minute for filesystems that are recovering from a crash.</summary>
+    /// <summary>Reads one page of results, waiting up to a minute for filesystems in crash recovery.</summary>
     private static async Task<Report> ReadPageAsync(
         Session session,
         List<KeyValuePair<string, string>> options,

@@ -6,8 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `ns stat [-a] [-x] [-m] [-n] [--reset]`: what the node that answers was asked, how often, how long it took, by whom,
-/// and who was held up; `ns` stands before it.
+/// The <c>ns stat</c> command, which prints the <c>ns</c> summary and then the connected node's request counts,
+/// execution times, callers and stalls.
 /// </summary>
 internal static class NsStatCommand
 {

@@ -6,8 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// The namespace and who leads, by the node that answers: all of `ns`, and the beginning of `ns stat`. What EOS prints
-/// and means nothing here is there and 0, or off.
+/// The namespace and leadership status of the connected node, as printed by <c>ns</c> and at the start of <c>ns
+/// stat</c>. CERN EOS fields that do not apply are printed as 0 or off.
 /// </summary>
 internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction)
 {
@@ -24,7 +24,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         );
 
     /// <summary>
-    /// For programs: `uid=all gid=all ns.current.fid=17` and so on, in EOS's order; then what EOS does not have.
+    /// The rows for <c>-m</c> and JSON output: the CERN EOS keys in their order, then the additional keys.
     /// </summary>
     public IEnumerable<Pairs> Rows =>
         [.. Counts.Select(One), CompactionRow, .. Boot.Select(One), .. Process.Select(One), .. Own.Select(One)];
@@ -103,7 +103,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             ("ns.uptime", Whole(s.Process.Uptime.TotalSeconds)),
         ];
 
-    /// <summary>What EOS does not have.</summary>
+    /// <summary>The keys that CERN EOS does not have.</summary>
     private IEnumerable<(string Key, string Value)> Own =>
         [
             .. CompactionFields.Select(w => ($"ns.compact.{w.Key}", w.Value)),
@@ -112,7 +112,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             ("ns.requests.waiting", Figure(s, "ns.requests.waiting")),
         ];
 
-    /// <summary>`uid=all gid=all status=wait waitstart=12 interval=60 ratio=3.4:1`.</summary>
+    /// <summary>A row such as <c>uid=all gid=all status=wait waitstart=12 interval=60 ratio=3.4:1</c>.</summary>
     private Pairs CompactionRow => CompactionFields.Aggregate(All, (row, text) => row.Add(text.Key, text.Value));
 
     private static Pairs All => new Pairs().Add("uid", "all").Add("gid", "all");
@@ -214,13 +214,13 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         output.WriteLine(Rule);
     }
 
-    /// <summary>As EOS has it: a compaction that runs, or has failed, is a state of the whole namespace.</summary>
+    /// <summary>The boot status, which also reports a running or failed compaction, as in CERN EOS.</summary>
     private string BootStatus =>
         compaction.Contains(Failed, StringComparison.Ordinal) ? "failed"
         : compaction.StartsWith("status=compacting", StringComparison.Ordinal) ? "compacting"
         : "booted";
 
-    /// <summary>`status=wait waitstart=12 …`, and at its end why the last run failed, in quotes.</summary>
+    /// <summary>The key=value fields of the compaction status. The last one may be a quoted failure reason.</summary>
     private IEnumerable<(string Key, string Value)> CompactionFields
     {
         get

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`route ls|link|unlink`: prefixes of paths that another instance has.</summary>
+/// <summary>The <c>route</c> command, which redirects path prefixes to other instances.</summary>
 internal static class RouteCommand
 {
     public static Command Build(Session session) =>

@@ -5,11 +5,12 @@ using Eos.Kernel;
 namespace Eos.Cli.Commands;
 
 /// <summary>
-/// `test mkdir|rmdir|ls|lsla N`: how fast the namespace is for one client; below `test` in the shell's directory.
+/// The <c>test</c> command, a single-client namespace benchmark that runs in the <c>test</c> subdirectory of the
+/// working directory.
 /// </summary>
 internal static class TestCommand
 {
-    /// <summary>Directories side by side, as EOS has them.</summary>
+    /// <summary>The number of test directories, which is the same as in CERN EOS.</summary>
     private const int Width = 10;
 
     public static Command Build(Session session)

@@ -7,7 +7,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`mirror …`: a tree that follows one of another instance, and can take over from it.</summary>
+/// <summary>
+/// The <c>mirror</c> command, which replicates a tree of another instance and can fail over to the copy.
+/// </summary>
 internal static class MirrorCommand
 {
     private const int MaxCredentialBytes = 64 << 10,
@@ -111,7 +113,7 @@ internal static class MirrorCommand
         return command;
     }
 
-    /// <summary>Waits for the master's first contact, and removes a mirror whose source fails it.</summary>
+    /// <summary>Waits for the master's first contact with the source, and removes the mirror if that fails.</summary>
     private static async Task RequireSourceAsync(Session session, string path, CancellationToken cancel)
     {
         for (var polls = 0; polls < MaxPolls; polls++)
@@ -205,7 +207,7 @@ internal static class MirrorCommand
         return command;
     }
 
-    /// <summary>The file of an instance's authority also has its private key, which stays here.</summary>
+    /// <summary>Extracts only the certificate from a PEM file, so that a private key in it is never sent.</summary>
     private static string? CertificateIn(string? pem)
     {
         try

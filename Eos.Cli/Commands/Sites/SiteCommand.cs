@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`site ls|home`: one instance at several sites.</summary>
+/// <summary>The <c>site</c> command, which manages an instance that spans several sites.</summary>
 internal static class SiteCommand
 {
     public static Command Build(Session session) =>

@@ -6,7 +6,9 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`tree`, `changes` and `webhook`: trees with a feed of their changes, and its readers.</summary>
+/// <summary>
+/// The <c>tree</c>, <c>changes</c> and <c>webhook</c> commands, which manage change feeds and their consumers.
+/// </summary>
 internal static class TreeCommand
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -111,7 +113,7 @@ internal static class TreeCommand
         return command;
     }
 
-    /// <summary>A command whose one word is a directory, which may be relative.</summary>
+    /// <summary>Builds a subcommand whose only argument is a directory path, which may be relative.</summary>
     public static Command Verb(Session session, string noun, string verb, string description, Argument directory)
     {
         var command = new Command(verb, description) { directory };
@@ -131,8 +133,7 @@ internal static class TreeCommand
         return command;
     }
 
-    /// <summary>Returns when all its directories are marked.</summary>
-    /// <returns>The absolute path.</returns>
+    /// <summary>Adds a tree, waits until all its directories are marked, and returns its absolute path.</summary>
     public static async Task<string> AddAsync(Session session, string directory, CancellationToken cancel)
     {
         var path = session.Path(directory);

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`accounting report`: the quota nodes as the storage shares of WLCG's resource report.</summary>
+/// <summary>The <c>accounting</c> command, which reports the quota nodes as WLCG storage shares.</summary>
 internal static class AccountingCommand
 {
     private const string Prefix = "sys.accounting.";
@@ -44,7 +44,7 @@ internal static class AccountingCommand
             )
         )
         {
-            // the limit is the project's, else the sum of those of groups, else of users
+            // Use the project limit if there is one, else the sum of the group limits, else that of the user limits.
             var sums = node.Where(row => row.ValueOf("gid") is "project" or "ALL" || row.ValueOf("uid") == "ALL")
                 .OrderBy(row => (row.ValueOf("gid") != "project", row.ValueOf("gid") != "ALL"))
                 .ToList();
@@ -76,7 +76,9 @@ internal static class AccountingCommand
     private static ulong NumberOf(AdminRecord row, string key) =>
         ulong.Parse(row.ValueOf(key), CultureInfo.InvariantCulture);
 
-    /// <summary>`sys.accounting.KEY` of a directory adds a text; with commas, a list.</summary>
+    /// <summary>
+    /// Adds a directory's <c>sys.accounting.KEY</c> attributes as fields. A value with commas is a list.
+    /// </summary>
     private static async Task<JsonObject> WithAttributesAsync(
         Session session,
         JsonObject described,

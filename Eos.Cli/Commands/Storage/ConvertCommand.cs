@@ -5,7 +5,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`convert …` and `file convert`: storing files in another layout, space or group.</summary>
+/// <summary>
+/// The <c>convert</c> and <c>file convert</c> commands, which move files to another layout, space or group.
+/// </summary>
 internal static class ConvertCommand
 {
     private const string Service = "converter";
@@ -32,7 +34,7 @@ internal static class ConvertCommand
             Queue(session, "clear", "clear", "Cancel all unfinished conversions."),
         };
 
-    /// <summary>`file convert`.</summary>
+    /// <summary>Builds the <c>file convert</c> command.</summary>
     public static Command OfFile(Session session) =>
         OfFile(session, "convert", job => $"success: pushed conversion job '{job}'");
 

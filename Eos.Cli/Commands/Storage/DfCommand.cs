@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`df [-m|-H|-b] [path]`: what the spaces have and what of it is free.</summary>
+/// <summary>The <c>df</c> command, which shows the capacity and usage of each space.</summary>
 internal static class DfCommand
 {
     private static readonly Column[] Columns =
@@ -72,7 +72,7 @@ internal static class DfCommand
         return command;
     }
 
-    /// <summary>EOS's keys, then those that only spaces have.</summary>
+    /// <summary>Returns the row for a space: the CERN EOS keys, followed by the space-specific keys.</summary>
     private static Pairs Record(SpaceView space, string instance, string mounted, ulong directories)
     {
         var sums = space.Sums;

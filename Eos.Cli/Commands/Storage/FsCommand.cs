@@ -4,7 +4,7 @@ using Eos.Cli.Render;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`fs …`: filesystems.</summary>
+/// <summary>The <c>fs</c> command, which manages filesystems.</summary>
 internal static class FsCommand
 {
     public static Command Build(Session session) =>
@@ -78,7 +78,7 @@ internal static class FsCommand
             ),
         };
 
-    /// <summary>Prints the filesystems that are meant, as `fs ls` does.</summary>
+    /// <summary>Prints the filesystems that match a predicate, in the format of <c>fs ls</c>.</summary>
     public static async Task PrintAsync(
         Session session,
         Func<FsView, bool> isMeant,
@@ -91,7 +91,7 @@ internal static class FsCommand
     }
 
     /// <summary>
-    /// Options of listings that EOS has and that change nothing here: names are short, and geotags as deep as they are.
+    /// Returns the CERN EOS listing options that have no effect: names are always short, and geotags are shown in full.
     /// </summary>
     public static IEnumerable<Option> Accepted() =>
         [

@@ -4,9 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>
-/// `fs boot|clone|compare|dropfiles|dropghosts`: what is done with all files of a filesystem. Each can be repeated.
-/// </summary>
+/// <summary>The <c>fs</c> commands that act on all files of a filesystem. Each command is safe to repeat.</summary>
 internal static class FsDeedCommands
 {
     public static Command Boot(Session session)
@@ -119,7 +117,6 @@ internal static class FsDeedCommands
         return command;
     }
 
-    /// <summary>Which files one of two filesystems has and the other has not; nothing if they have the same.</summary>
     public static Command Compare(Session session)
     {
         var source = Which("source");
@@ -161,7 +158,7 @@ internal static class FsDeedCommands
             StringComparer.Ordinal
         );
 
-    /// <summary>What went well, then what did not; EIO if anything did not.</summary>
+    /// <summary>Runs a bulk command, prints the successes and then the failures, and throws EIO on failure.</summary>
     private static async Task<int> RunAsync(
         Session session,
         string verb,

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`fs status` and `fs dumpmd`: a filesystem, its files, and what its loss would mean for them.</summary>
+/// <summary>The <c>fs status</c> and <c>fs dumpmd</c> commands, which inspect a filesystem and its files.</summary>
 internal static class FsFilesCommands
 {
     public static Command Status(Session session)
@@ -48,7 +48,7 @@ internal static class FsFilesCommands
         return command;
     }
 
-    /// <summary>EFAULT when there are ghosts: rows of the index without a file.</summary>
+    /// <summary>Builds <c>fs dumpmd</c>, which fails with EFAULT if the index lists missing files.</summary>
     public static Command Dump(Session session)
     {
         var which = new Argument<string>("fsid");

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`fs replace`: an empty disk takes the place of another.</summary>
+/// <summary>The <c>fs replace</c> command, which replaces the disk of a filesystem with an empty one.</summary>
 internal static class FsReplaceCommand
 {
     private const int Looks = 100;
@@ -61,7 +61,7 @@ internal static class FsReplaceCommand
         );
     }
 
-    /// <summary>A filesystem that was given up meanwhile takes files again.</summary>
+    /// <summary>Labels the new disk, waits for it to boot, and re-enables the filesystem if it was retired.</summary>
     private static async Task RelabelAsync(Session session, FsView old, CancellationToken cancel)
     {
         await session.Client.AdministerAsync("fs", "boot", [$"{old.Id}"], [new("replaced", "")], cancel);

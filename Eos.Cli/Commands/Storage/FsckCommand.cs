@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`fsck …`: what differs between the namespace and the filesystems, by EOS's categories.</summary>
+/// <summary>The <c>fsck</c> commands, which report and repair inconsistencies using EOS's error categories.</summary>
 internal static class FsckCommand
 {
     public static Command Build(Session session) =>
@@ -121,7 +121,7 @@ internal static class FsckCommand
         return files[0].Path.Length > 0 ? row.AddQuoted("lfn", string.Join(',', files.Select(file => file.Path))) : row;
     }
 
-    /// <summary>What concerns the file as a whole has filesystem 0.</summary>
+    /// <summary>Returns the errors of a file. Errors that affect the whole file have filesystem id 0.</summary>
     private static IEnumerable<(string Fs, string Tag)> FaultsOf(AdminRecord file)
     {
         foreach (

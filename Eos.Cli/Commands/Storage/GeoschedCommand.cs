@@ -3,7 +3,7 @@ using Eos.Cli;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`geosched …`: where new copies may go.</summary>
+/// <summary>The <c>geosched</c> commands, which control the placement of new replicas by geotag.</summary>
 internal static class GeoschedCommand
 {
     public static Command Build(Session session) =>

@@ -5,7 +5,7 @@ using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`group …`: groups of filesystems; all replicas of a file are in one.</summary>
+/// <summary>The <c>group</c> commands. A group is a set of filesystems that holds all replicas of a file.</summary>
 internal static class GroupCommand
 {
     private static readonly Column[] Columns =

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`inspector`, also `space inspector`: what all files come to.</summary>
+/// <summary>The <c>inspector</c> (or <c>space inspector</c>) command, which shows statistics about all files.</summary>
 internal static class InspectorCommand
 {
     private static readonly (string Name, string Letter, string About)[] Flags =

@@ -6,7 +6,7 @@ using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`node …`: the nodes that carry filesystems.</summary>
+/// <summary>The <c>node</c> commands, which manage the nodes that host filesystems.</summary>
 internal static class NodeCommand
 {
     private static readonly Column[] Columns =
@@ -109,7 +109,7 @@ internal static class NodeCommand
             Text(node.Sums.Filesystems),
         ];
 
-    /// <summary>EOS's keys, in EOS's order.</summary>
+    /// <summary>Returns the monitoring record of a node, with the same keys and key order as CERN's EOS.</summary>
     internal static Pairs Record(NodeView node)
     {
         var s = node.Sums;
@@ -134,7 +134,7 @@ internal static class NodeCommand
             .Add("clockoffset", node.ClockOffset.TotalSeconds);
     }
 
-    /// <summary>What the process on a node takes of its machine.</summary>
+    /// <summary>Returns the table cells that show the resource usage of a node's process.</summary>
     private static string[] SystemCells(NodeView node)
     {
         var values = node.System.Fields().ToDictionary();

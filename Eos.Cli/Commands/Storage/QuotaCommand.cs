@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`quota ls|set|rm|rmnode`: what users, groups and projects have and may have.</summary>
+/// <summary>The <c>quota</c> commands, which manage the usage and limits of users, groups and projects.</summary>
 internal static class QuotaCommand
 {
     private static readonly string[] Values =
@@ -74,7 +74,7 @@ internal static class QuotaCommand
         return List(session, command, "");
     }
 
-    /// <summary>`ns recompute_tree_size|recompute_quotanode|update_quotanode`.</summary>
+    /// <summary>Builds the <c>ns</c> subcommands that recompute or override tree sizes and quota usage.</summary>
     public static IEnumerable<Command> OfNamespace(Session session) =>
         [
             Reports.Verb(
@@ -112,7 +112,7 @@ internal static class QuotaCommand
         {
             Arity = ArgumentArity.ZeroOrOne,
             Description = "Show only the quota node that contains this path.",
-            Hidden = verb.Length == 0, // help would show it with all sub-commands
+            Hidden = verb.Length == 0, // Otherwise the help of every subcommand would list this argument.
         };
         Option[] flags =
         [
@@ -197,7 +197,7 @@ internal static class QuotaCommand
         return command;
     }
 
-    /// <summary>A table of users and one of groups for each node, each followed by that of all together.</summary>
+    /// <summary>Prints a user table and a group table for each quota node, each followed by its totals.</summary>
     private static void Draw(TextWriter output, Report report)
     {
         foreach (

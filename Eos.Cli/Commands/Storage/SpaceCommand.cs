@@ -5,7 +5,7 @@ using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>`space …`: spaces, what is configured for them, and their capacity.</summary>
+/// <summary>The <c>space</c> commands, which manage spaces and show their configuration and capacity.</summary>
 internal static class SpaceCommand
 {
     private static readonly Column[] Columns =

@@ -13,20 +13,18 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>A user of the instance who has just shown a credential.</summary>
-/// <param name="Credential">Its id.</param>
+/// <summary>A user who has just been authenticated.</summary>
+/// <param name="Credential">The id of the credential used.</param>
 internal sealed record VerifiedUser(string Name, string Credential, string Home);
 
-/// <summary>
-/// Verifies the passwords, invitations and single sign-ons of the instance's users, and logs them in.
-/// </summary>
+/// <summary>Verifies users' passwords, invitations and single sign-ons, and creates their logins.</summary>
 internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node, ILogger log) : IDisposable
 {
     private const int MinLength = 8,
         MaxLength = 256,
         MaxName = 64;
 
-    /// <summary>PBKDF2 with HMAC-SHA512, as OWASP recommends it.</summary>
+    /// <summary>PBKDF2 with HMAC-SHA512, with the iteration count that OWASP recommends.</summary>
     private readonly PasswordHasher<string> _hasher = new(
         Options.Create(new PasswordHasherOptions { IterationCount = 210_000 })
     );
@@ -36,13 +34,14 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
 
     public bool HasSingleSignOn => _provider is not null;
 
-    /// <exception cref="EosException">ENOTSUP.</exception>
+    /// <summary>The single sign-on provider.</summary>
+    /// <exception cref="EosException">ENOTSUP: none is configured.</exception>
     public SingleSignOn Provider =>
         _provider?.Value ?? throw new EosException(Errno.NotSupported, "this instance has no single sign-on");
 
     public LoginThrottle Throttle => _throttle.Value;
 
-    /// <summary>Is verified for a name that nobody has, so that the time of the answer tells nothing.</summary>
+    /// <summary>A hash to verify for unknown users, so that response times do not reveal which users exist.</summary>
     private string Decoy => field ??= _hasher.HashPassword("", Passwords.Create());
 
     public Task<VerifiedUser> CheckPasswordAsync(HttpContext http, string user, string password) =>
@@ -58,7 +57,7 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
                 : throw new EosException(Errno.AccessDenied, LoginVerbs.WrongPassword);
         });
 
-    /// <summary>Uses an invitation up, and gives its user the password.</summary>
+    /// <summary>Redeems an invitation and sets its user's password.</summary>
     public Task<VerifiedUser> AcceptAsync(HttpContext http, string code, string password) =>
         Throttle.RunAsync(http, $"uid {code[..Math.Min(code.Length, MaxName)].Split('.')[0]}", async () =>
             UserOf(await AskAsync(http, "accept", "", ("code", code), ("hash", Hash(password))))
@@ -69,7 +68,8 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             UserOf(await AskAsync(http, "change", user.Name, ("credential", user.Credential), ("hash", Hash(password))))
         );
 
-    /// <param name="invitation">Empty: the identity is bound already, or a user has its email address.</param>
+    /// <summary>Maps an external identity to its user.</summary>
+    /// <param name="invitation">Empty if the identity is already bound or matches a user's email address.</param>
     public async Task<VerifiedUser> BindAsync(HttpContext http, ExternalIdentity identity, string invitation) =>
         UserOf(
             await AskAsync(
@@ -82,7 +82,7 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             )
         );
 
-    /// <returns>The value of the console's cookie.</returns>
+    /// <summary>Starts a console session and returns the value of its cookie.</summary>
     public async Task<string> BeginSessionAsync(HttpContext http, VerifiedUser user)
     {
         var (id, secret) = (RandomNumberGenerator.GetHexString(12, true), RandomNumberGenerator.GetHexString(40, true));
@@ -90,7 +90,7 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         return ConsoleSession.LoginOf(id, secret);
     }
 
-    /// <returns>The credential that `eos login` stores.</returns>
+    /// <summary>Creates a login and returns the credential that <c>eos login</c> stores.</summary>
     public async Task<string> BeginLoginAsync(HttpContext http, VerifiedUser user, string label)
     {
         var login = LoginText.Create();

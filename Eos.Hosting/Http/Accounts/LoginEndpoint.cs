@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>`/login` and `/ca.pem`, for `eos login`. A GET tells which methods there are; a POST logs in.</summary>
-/// <param name="authority">Null: the instance is not its own certificate authority.</param>
+/// <summary>Serves <c>/login</c> (GET lists the methods, POST logs in) and <c>/ca.pem</c>.</summary>
+/// <param name="authority">Null if the instance is not its own certificate authority.</param>
 internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? authority)
 {
     public const string Path = "/login",
@@ -86,7 +86,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         };
     }
 
-    /// <returns>Null: the device flow goes on.</returns>
+    /// <summary>Authenticates the request. Returns null while the device flow is still pending.</summary>
     private async Task<VerifiedUser?> VerifyAsync(HttpContext http, LoginRequest request)
     {
         if (request.DeviceCode is { } code)
@@ -101,8 +101,8 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
             : await logins.CheckPasswordAsync(http, request.User ?? "", request.Password!);
     }
 
-    /// <summary>Without a password and a device code, it starts the device flow.</summary>
-    /// <param name="Label">What the list of credentials calls the login.</param>
+    /// <summary>The body of a POST. Without a password or a device code, it starts the device flow.</summary>
+    /// <param name="Label">The name of the login in the list of credentials.</param>
     private sealed record LoginRequest(
         string? User,
         string? Password,

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Limits failed logins at one node, and how many slow hashes it computes at once. One address regains attempts for a
-/// user more slowly than the user does, so it can't lock that user out elsewhere. Thread-safe.
+/// Limits a node's failed logins and concurrent password hashing. The limit per address and user refills more slowly
+/// than the limit per user, so one address can't lock a user out elsewhere. Thread-safe.
 /// </summary>
 internal sealed class LoginThrottle : IDisposable
 {
@@ -24,8 +24,8 @@ internal sealed class LoginThrottle : IDisposable
         new() { PermitLimit = Math.Max(1, Environment.ProcessorCount / 2), QueueLimit = MaxWaiting }
     );
 
-    /// <summary>Runs an attempt. It counts as failed if it is refused with EACCES or EKEYEXPIRED.</summary>
-    /// <exception cref="HttpRefusal">429: there were too many.</exception>
+    /// <summary>Runs a login attempt. EACCES and EKEYEXPIRED count as failures.</summary>
+    /// <exception cref="HttpRefusal">429: too many failed or waiting attempts.</exception>
     public async Task<T> RunAsync<T>(HttpContext http, string user, Func<Task<T>> attempt)
     {
         var key = (AddressOf(http), user);
@@ -46,7 +46,7 @@ internal sealed class LoginThrottle : IDisposable
         }
     }
 
-    /// <summary>Counts a request that makes the node ask the identity provider.</summary>
+    /// <summary>Charges a request that calls the identity provider to the limit of the caller's address.</summary>
     public void Count(HttpContext http)
     {
         using var lease = _limits[^1].AttemptAcquire((AddressOf(http), ""));
@@ -63,7 +63,7 @@ internal sealed class LoginThrottle : IDisposable
     private static HttpRefusal TooMany() =>
         new(StatusCodes.Status429TooManyRequests, Errno.TryAgain, "too many logins have failed: try again in a minute");
 
-    /// <summary>A machine with IPv6 has a whole /64.</summary>
+    /// <summary>Returns the caller's address, or for IPv6 its /64 prefix, which one machine may own entirely.</summary>
     private static string AddressOf(HttpContext http) =>
         http.Connection.RemoteIpAddress
             is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } address

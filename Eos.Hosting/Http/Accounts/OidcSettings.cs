@@ -2,11 +2,11 @@ using Akka.Configuration;
 
 namespace Eos.Host.Http;
 
-/// <summary>`eos.oidc`.</summary>
+/// <summary>The <c>eos.oidc</c> settings.</summary>
 internal sealed record OidcSettings(string Issuer, string ClientId, string ClientSecret, IReadOnlyList<string> Scopes)
 {
-    /// <summary>Null: there is no single sign-on.</summary>
-    /// <exception cref="ConfigurationException">A value is missing or wrong.</exception>
+    /// <summary>Reads the settings. Returns null if single sign-on is not configured.</summary>
+    /// <exception cref="ConfigurationException">A value is missing or invalid.</exception>
     public static OidcSettings? From(Kernel.Settings s)
     {
         var settings = new OidcSettings(

@@ -16,14 +16,14 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace Eos.Host.Http;
 
-/// <summary>Whom the identity provider has authenticated.</summary>
-/// <param name="Subject">`ISSUER#SUBJECT`.</param>
-/// <param name="VerifiedEmail">Empty: the provider vouches for none.</param>
+/// <summary>A user authenticated by the identity provider.</summary>
+/// <param name="Subject"><c>ISSUER#SUBJECT</c>.</param>
+/// <param name="VerifiedEmail">Empty if the provider has not verified an address.</param>
 internal sealed record ExternalIdentity(string Subject, string VerifiedEmail);
 
 /// <summary>
-/// OpenID Connect. Browsers go through ASP.NET Core's handler, with the authorization code flow. For `eos login` the
-/// node runs the device flow, so the command line needs no secret and never holds a token of the provider.
+/// Implements OpenID Connect. Browsers use ASP.NET Core's handler with the authorization code flow. For <c>eos
+/// login</c> the node runs the device flow, so the CLI needs no client secret and never holds a provider token.
 /// </summary>
 internal sealed class SingleSignOn : IDisposable
 {
@@ -59,14 +59,14 @@ internal sealed class SingleSignOn : IDisposable
     }
 
     /// <summary>
-    /// Sends a browser to the provider. It must come back to this node, which alone can read its state.
+    /// Redirects a browser to the provider. It must return to this node; no other can decrypt its state.
     /// </summary>
     public Task StartAsync(HttpContext http, string invitation) =>
         RunHandlerAsync(http, handler =>
             handler.ChallengeAsync(new AuthenticationProperties { Items = { [InvitationItem] = invitation } })
         );
 
-    /// <exception cref="EosException">EACCES.</exception>
+    /// <summary>Handles the provider's callback. Fails with EACCES if the sign-on failed.</summary>
     public async Task<(ExternalIdentity Identity, string Invitation)> FinishAsync(HttpContext http)
     {
         await RunHandlerAsync(http, handler => handler.HandleRequestAsync());
@@ -75,7 +75,7 @@ internal sealed class SingleSignOn : IDisposable
             : throw Failed("the answer of the provider is not valid");
     }
 
-    /// <returns>The provider's answer: `device_code`, `user_code`, `verification_uri` and so on.</returns>
+    /// <summary>Starts the device flow and returns the provider's response, with the codes and URL.</summary>
     public Task<JsonObject> StartDeviceAsync(CancellationToken cancel) =>
         AskProviderAsync(async () =>
         {
@@ -85,7 +85,7 @@ internal sealed class SingleSignOn : IDisposable
             return answer["device_code"] is null ? throw Failed($"{answer["error"]}") : answer;
         });
 
-    /// <returns>Null: the user has not agreed yet.</returns>
+    /// <summary>Polls the device flow. Returns null if the user has not approved the login yet.</summary>
     public Task<ExternalIdentity?> PollDeviceAsync(string code, CancellationToken cancel) =>
         AskProviderAsync(async () =>
         {

@@ -5,12 +5,10 @@ using Microsoft.AspNetCore.Connections;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Buffers of one large size for the ports of HTTP: one system call moves a block, where the server's own pool would
-/// take one for 4 KiB.
+/// A pool of large buffers for HTTP endpoints, so that a system call moves a whole block instead of the 4 KiB of the
+/// server's default pool.
 /// </summary>
-/// <remarks>
-/// Blocks are pinned and kept for ever, at most <c>kept</c> of them; connections that wait hold none.
-/// </remarks>
+/// <remarks>Blocks are pinned, and up to <c>kept</c> free blocks are retained. Idle connections hold none.</remarks>
 internal sealed class BlockPool(int blockSize, int kept) : MemoryPool<byte>
 {
     private readonly ConcurrentQueue<byte[]> _free = new();

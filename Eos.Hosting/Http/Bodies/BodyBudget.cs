@@ -3,9 +3,9 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// How many bytes of request bodies a node keeps in memory, and how they are shared. A caller never holds more than
-/// stays free, so one gets half at most and there is room for the next. All anonymous callers together count as one
-/// caller, and share that half in the same way by their addresses.
+/// Limits the request body bytes that a node buffers and shares them fairly. A caller never holds more than remains
+/// free, so it gets at most half. All anonymous callers count as one caller and share that half in the same way, by
+/// address.
 /// </summary>
 internal sealed class BodyBudget(long maxBytes)
 {
@@ -15,7 +15,7 @@ internal sealed class BodyBudget(long maxBytes)
     private readonly Dictionary<string, long> _held = [];
     private long _total;
 
-    /// <summary>For all ports of the process. A parsed body takes a few times what is counted for it.</summary>
+    /// <summary>The process-wide budget. A parsed body uses a few times the memory that is charged for it.</summary>
     public static BodyBudget OfProcess { get; } = new(Math.Clamp(ProcessLimits.Memory / 32, 40 << 20, 512 << 20));
 
     public Lease OpenForUser(uint uid) => new(this, [$"uid {uid}"]);
@@ -32,7 +32,7 @@ internal sealed class BodyBudget(long maxBytes)
                 var held = _held.GetValueOrDefault(account) + bytes;
                 if (held > free)
                     return false;
-                free = (free - held) / 2; // what this account could still take
+                free = (free - held) / 2; // the bytes that this account could still take
             }
 
             Add(accounts, bytes);
@@ -54,13 +54,13 @@ internal sealed class BodyBudget(long maxBytes)
         }
     }
 
-    /// <summary>What one request holds, until it is disposed.</summary>
-    /// <param name="accounts">Each is a part of the one before it.</param>
+    /// <summary>The bytes that one request holds until disposal.</summary>
+    /// <param name="accounts">The accounts to charge, each nested in the previous one.</param>
     internal sealed class Lease(BodyBudget budget, string[] accounts) : IDisposable
     {
         private long _bytes;
 
-        /// <summary>False: the caller's share has no room for so many in all, and the lease stays as it is.</summary>
+        /// <summary>Grows the lease to the given total, or returns false if the caller's share is too small.</summary>
         public bool TryGrowTo(long bytes)
         {
             if (bytes > _bytes && !budget.TryTake(accounts, bytes - _bytes))

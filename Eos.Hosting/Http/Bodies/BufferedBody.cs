@@ -9,13 +9,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>Reads a body of XML or JSON into memory, within the <see cref="BodyBudget"/> of the node.</summary>
+/// <summary>Reads an XML or JSON body into memory, within the node's <see cref="BodyBudget"/>.</summary>
 internal static class BufferedBody
 {
-    /// <summary>So much is part of what a connection takes anyway: small requests never wait for large ones.</summary>
+    /// <summary>The bytes that are not charged, so that large requests never block small ones.</summary>
     private const int FreeBytes = 16 << 10;
 
-    /// <summary>What is counted for each node that a parser may make, and for how many at most.</summary>
+    /// <summary>The bytes charged per node that a parser may create, and the max number of nodes charged.</summary>
     private const int NodeBytes = 32,
         MaxNodes = 128 << 10;
 
@@ -23,7 +23,7 @@ internal static class BufferedBody
 
     private static readonly SearchValues<byte> NodeMarks = SearchValues.Create("<={[,"u8);
 
-    /// <summary>Who holds a part of the budget does not keep it for hours.</summary>
+    /// <summary>Limits how long a slow upload can hold a part of the budget.</summary>
     private static readonly TimeSpan LargeBodyTimeout = TimeSpan.FromMinutes(2);
 
     /// <inheritdoc cref="ReadAsync(HttpContext, Stream, int, Func{Task{uint}})"/>
@@ -32,9 +32,9 @@ internal static class BufferedBody
             ? throw TooLarge(maxBytes)
             : ReadAsync(http, http.Request.Body, maxBytes, () => NamespaceCall.UidAsync(caller, http.RequestAborted));
 
-    /// <summary>Bytes count as they arrive, and until the request ends.</summary>
-    /// <param name="findUid">Is asked only about the caller of a large body.</param>
-    /// <exception cref="EosException">EFBIG; EAGAIN: the caller's share is used up; ETIMEDOUT.</exception>
+    /// <summary>Reads a body. Its bytes are charged as they arrive, until the request ends.</summary>
+    /// <param name="findUid">Returns the caller's uid; called only for a large body.</param>
+    /// <exception cref="EosException">EFBIG, ETIMEDOUT, or EAGAIN if the caller's share is used up.</exception>
     public static async Task<byte[]> ReadAsync(HttpContext http, Stream body, int maxBytes, Func<Task<uint>> findUid)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
@@ -59,7 +59,7 @@ internal static class BufferedBody
 
             if (lease.TryGrowTo(cost))
                 continue;
-            lease.Dispose(); // at once, or the caller's other requests would fail too
+            lease.Dispose(); // Release now, or the caller's other requests would fail too.
             throw new EosException(Errno.TryAgain, "too many large requests at once: try again");
         }
 
@@ -83,7 +83,7 @@ internal static class BufferedBody
             ? BodyBudget.OfProcess.OpenForAnonymous(CallerCredentials.HostOf(http.Connection.RemoteIpAddress!))
             : BodyBudget.OfProcess.OpenForUser(uid);
 
-    /// <exception cref="JsonException">It is not valid, or has more tokens.</exception>
+    /// <exception cref="JsonException">The JSON is invalid or has too many tokens.</exception>
     public static T? ParseJson<T>(ReadOnlySpan<byte> body, int maxTokens, JsonSerializerOptions options)
     {
         if (body.StartsWith(Encoding.UTF8.Preamble))

@@ -4,10 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Passes bytes from one who writes them to one who reads them, with little memory.</summary>
+/// <summary>Streams bytes from a producer to a consumer through a small buffer.</summary>
 internal static class BytePipe
 {
-    /// <summary>Stores what is given as a file, or nothing if the giver fails, also after its last byte.</summary>
+    /// <summary>Stores a producer's output as a file, or nothing if it fails, even after its last byte.</summary>
     public static Task<Stored> StoreAsync(
         EosClient client,
         string path,
@@ -16,7 +16,7 @@ internal static class BytePipe
         CancellationToken cancel
     )
     {
-        // An upload of a known size counts with its last byte, before the giver has compared its checksum.
+        // Hide the size, or the upload would commit at its last byte, before the producer verifies its checksum.
         var room = options.Size is { } size ? options.Query.SetItem("eos.bookingsize", $"{size}") : options.Query;
         var unsized = options with { Size = null, Query = room };
         return PassAsync(
@@ -26,7 +26,7 @@ internal static class BytePipe
         );
     }
 
-    /// <summary>Where both fail, the giver's refusal is the cause.</summary>
+    /// <summary>Runs the producer and the consumer. If both fail, the producer's error is thrown.</summary>
     public static async Task<T> PassAsync<T>(
         Func<PipeWriter, CancellationToken, Task> give,
         Func<PipeReader, Task<T>> take,

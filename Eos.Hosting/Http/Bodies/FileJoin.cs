@@ -6,14 +6,14 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Makes a new file of stored ones: of the parts of an upload, or of the source of a copy.</summary>
+/// <summary>Creates a file from stored files: the parts of a multipart upload, or the source of a copy.</summary>
 internal static class FileJoin
 {
     private const int OpensAtOnce = 16;
 
     /// <summary>
-    /// Stores the parts as one file: on their own disks if the file can lie there, else by the server of the new
-    /// file. The bytes pass through this node only if that fails, or if the options must be checked against them.
+    /// Joins the parts into one file: on their own disks if possible, otherwise on the new file's server. The bytes
+    /// pass through this node only if that fails, or if the options require checking the contents.
     /// </summary>
     public static async Task<Stored> StoreAsync(
         EosClient client,
@@ -41,7 +41,7 @@ internal static class FileJoin
             catch (EosException elsewhere)
                 when (elsewhere.Why is not (Errno.NoEntry or Errno.NotPermitted or Errno.QuotaExceeded))
             {
-                // a disk is full, damaged or away: other replicas and places may do
+                // A disk is full, damaged or offline. Other replicas or locations may work.
             }
         }
 
@@ -57,7 +57,7 @@ internal static class FileJoin
         );
     }
 
-    /// <summary>Writes the bytes of the parts, one after the other.</summary>
+    /// <summary>Writes the contents of the parts in order.</summary>
     public static async Task CopyAsync(
         IEnumerable<FileSnapshot> parts,
         System.IO.Pipelines.PipeWriter to,

@@ -6,12 +6,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>One state of a file, and the client by which the caller may read it.</summary>
+/// <summary>A file as it was at one time, and the client with which the caller can read it.</summary>
 internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
 {
     public long Size => (long)File.Content.Size;
 
-    /// <summary>ESTALE: the path has other bytes by now.</summary>
+    /// <summary>Opens the file for reading. Fails with ESTALE if it has been replaced or removed.</summary>
     public async Task<Redirect> OpenAsync(ImmutableArray<FsId> excluded, CancellationToken cancel)
     {
         try
@@ -28,7 +28,7 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
         throw new EosException(Errno.Stale, $"{Path} was replaced");
     }
 
-    /// <param name="range">Null: all bytes.</param>
+    /// <summary>Copies a range of the file, or the whole file if the range is null.</summary>
     public Task CopyToAsync(Stream target, ByteRange? range, CancellationToken cancel) =>
         Size == 0
             ? Task.CompletedTask
@@ -37,18 +37,17 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
     protected bool IsOfFile(Redirect place) => place.File == File.Id && place.Open == File.Open;
 }
 
-/// <summary>An upload in parts, of S3 or of ownCloud's clients: a hidden directory with a file for each part.</summary>
+/// <summary>An S3 or ownCloud multipart upload: a hidden directory with a file for each part.</summary>
 /// <param name="Folder">The path of the directory.</param>
 internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder)
 {
     public const int MaxParts = 10_000;
 
-    /// <summary>Makes the directory, unless an earlier request has.</summary>
+    /// <summary>Creates the upload's directory, unless an earlier request has created it.</summary>
     public static async Task<MultipartUpload> BeginAsync(EosClient client, KeyAddress at, CancellationToken cancel) =>
         new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cancel));
 
-    /// <summary>The parts by their numbers, in the order of their names.</summary>
-    /// <param name="first">The first name.</param>
+    /// <summary>Lists the parts and their numbers in name order, starting at the name <c>first</c>.</summary>
     public async Task<List<(int Number, FileSnapshot Part)>> ListPartsAsync(
         string first,
         int max,
@@ -71,7 +70,7 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder)
         CancellationToken cancel
     ) => FileJoin.StoreAsync(Client, path, parts, options with { Parts = Folder }, cancel);
 
-    /// <summary>What can't be removed now expires, so a failure does not change the answer to the request.</summary>
+    /// <summary>Removes the upload. Errors are ignored, because any leftovers expire.</summary>
     public async Task DropAsync() =>
         await Client.DropUploadAsync(At, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

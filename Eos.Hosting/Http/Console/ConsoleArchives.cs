@@ -6,12 +6,12 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Sends a directory as an uncompressed ZIP file while it is read. A file that can't be read breaks the download off,
-/// so that no archive lacks one silently. Symbolic links are left out.
+/// Streams a directory as an uncompressed ZIP file. An unreadable file aborts the download, so that an archive is never
+/// silently incomplete. Symbolic links are skipped.
 /// </summary>
 internal static class ConsoleArchives
 {
-    /// <summary>The list of entries stays in memory until the end.</summary>
+    /// <summary>Limits memory use, since the list of entries is kept until the archive is complete.</summary>
     private const int MaxEntries = 100_000;
 
     public static async Task DownloadAsync(ConsoleCall call)
@@ -25,7 +25,7 @@ internal static class ConsoleArchives
         ConsoleFiles.SendAsAttachment(call.Http.Response, $"{(path == "/" ? "eos" : path.Split('/')[^1])}.zip");
         call.Http.Response.ContentType = "application/zip";
         await call.Http.Response.StartAsync(call.Cancel);
-        // The writer's stream takes the few synchronous writes of ZipArchive.
+        // The body writer's stream allows the few synchronous writes that ZipArchive makes.
         var archive = await ZipArchive.CreateAsync(
             call.Http.Response.BodyWriter.AsStream(leaveOpen: true),
             ZipArchiveMode.Create,
@@ -50,7 +50,7 @@ internal static class ConsoleArchives
         await archive.DisposeAsync();
     }
 
-    /// <param name="selected">Empty: all names.</param>
+    /// <summary>Collects entries recursively. An empty <paramref name="selected"/> set selects all names.</summary>
     private static async Task CollectAsync(
         ConsoleCall call,
         string directory,

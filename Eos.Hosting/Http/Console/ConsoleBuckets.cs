@@ -5,10 +5,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>The page of S3 buckets.</summary>
+/// <summary>Handles the console's routes for S3 buckets.</summary>
 internal static class ConsoleBuckets
 {
-    /// <summary>The buckets that the caller may enter.</summary>
+    /// <summary>Lists the buckets that the caller may enter.</summary>
     public static async Task ListAsync(ConsoleCall call)
     {
         var (top, users) = (TopOf(call), await call.Parts.Names.ReadAsync());
@@ -56,7 +56,7 @@ internal static class ConsoleBuckets
     private static string TopOf(ConsoleCall call) =>
         call.Parts.Settings.S3?.Buckets ?? throw new EosException(Errno.NotSupported, "this node does not serve S3");
 
-    /// <returns>Null: it is no directory, or closed to the caller.</returns>
+    /// <summary>Returns null if the path is not a directory or the caller may not enter it.</summary>
     private static async Task<DirectoryInformation?> FindAsync(ConsoleCall call, string path)
     {
         try

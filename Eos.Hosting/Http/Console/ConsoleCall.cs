@@ -10,10 +10,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>One request for a route of the console.</summary>
-/// <param name="Values">Of its parameters, checked.</param>
-/// <param name="Shown">What the request proves without its cookie. A ticket of Kerberos can be read only once.</param>
-/// <param name="Client">Acts for its caller.</param>
+/// <summary>One request to a console route.</summary>
+/// <param name="Values">The validated parameter values.</param>
+/// <param name="Shown">The request's credentials without its cookie. A Kerberos ticket can be read only once.</param>
+/// <param name="Client">A client that acts as the caller.</param>
 internal sealed record ConsoleCall(
     HttpContext Http,
     ConsoleRoute Route,
@@ -25,7 +25,7 @@ internal sealed record ConsoleCall(
 {
     public CancellationToken Cancel => Http.RequestAborted;
 
-    /// <summary>Empty: it is not given.</summary>
+    /// <summary>The value of a parameter, or an empty string if it was not given.</summary>
     public string this[string parameter] => Values.GetValueOrDefault(parameter, "");
 
     public static JsonObject JsonOf(AdminRecord record) =>
@@ -35,7 +35,7 @@ internal sealed record ConsoleCall(
             )
         );
 
-    /// <summary>Runs the route's command. A GET is answered with its records, an action with its text.</summary>
+    /// <summary>Runs the route's command. Responds with its records for a GET, otherwise with its text.</summary>
     public async Task RunAsync()
     {
         if (Route.Method == ConsoleRoutes.Get)
@@ -44,7 +44,7 @@ internal sealed record ConsoleCall(
             await TellAsync(await RunAsync(Route.ArgumentsFor(Values).All, Cancel));
     }
 
-    /// <summary>The records that the route's command prints.</summary>
+    /// <summary>Runs the route's command and returns the records that it prints.</summary>
     public async Task<IEnumerable<JsonElement>> ReadRecordsAsync()
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
@@ -52,11 +52,11 @@ internal sealed record ConsoleCall(
         var printed = await RunAsync(["--json", .. Route.ArgumentsFor(Values).All], deadline.Token);
         var json = JsonElement.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
         JsonElement[] records = json.TryGetProperty("result", out var all) ? [.. all.EnumerateArray()] : [json];
-        // a list without records comes as the lines of its heading
+        // An empty listing prints only its heading lines, which are not records.
         return records.Where(record => !record.TryGetProperty("line", out _));
     }
 
-    /// <summary>Answers with records of entries, to which it adds the names of `uid` and `gid`.</summary>
+    /// <summary>Responds with entry records, adding the user and group names for <c>uid</c> and <c>gid</c>.</summary>
     public async Task ListWithOwnersAsync(IEnumerable<JsonElement> records)
     {
         var names = await Parts.Names.ReadAsync();
@@ -71,8 +71,8 @@ internal sealed record ConsoleCall(
         );
     }
 
-    /// <summary>What the command prints.</summary>
-    /// <exception cref="EosException">It has failed.</exception>
+    /// <summary>Runs a command and returns its output.</summary>
+    /// <exception cref="EosException">The command failed.</exception>
     public async Task<string> RunAsync(IReadOnlyList<string> args, CancellationToken cancel)
     {
         using var output = new AnswerText(Parts.Budget);
@@ -93,7 +93,7 @@ internal sealed record ConsoleCall(
         );
     }
 
-    /// <param name="next">The value of `after` for the next page; null: there is none.</param>
+    /// <summary>Responds with a page of records. <c>next</c> is the next page's cursor, or null at the end.</summary>
     public Task ListAsync<T>(IEnumerable<T> records, string? next = null) =>
         Http.Response.WriteAsJsonAsync(new { Records = records, Next = next }, Cancel);
 

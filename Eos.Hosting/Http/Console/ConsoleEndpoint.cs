@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>`/console`: the pages, and below `api/` the routes that they call.</summary>
+/// <summary>Serves the web console at <c>/console</c>, and the routes that its pages call under <c>api/</c>.</summary>
 internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
 {
     public const string Path = "/console",
@@ -15,12 +15,12 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
 
     private const int LargestBody = 64 << 10;
 
-    /// <summary>Scripts can turn no text into markup, and load nothing from elsewhere.</summary>
+    /// <summary>The content security policy: scripts can't turn text into markup or load from other origins.</summary>
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
         + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-    /// <summary>At a data port: sends the browser to a node that answers for names.</summary>
+    /// <summary>Redirects a browser from a data port to a node that serves the console.</summary>
     public static async Task RedirectAsync(HttpContext http, Func<EosClient> node)
     {
         try
@@ -65,7 +65,7 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            http.Abort(); // nobody is there to be answered
+            http.Abort(); // The client has disconnected.
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
     private static Dictionary<string, string> ReadQuery(HttpRequest request) =>
         request.Query.ToDictionary(pair => pair.Key, pair => pair.Value.ToString());
 
-    /// <summary>No form can send JSON, and no script of another site without asking first.</summary>
+    /// <summary>Reads the parameters. Requiring JSON blocks forms and forces a CORS preflight.</summary>
     private static async Task<Dictionary<string, string>> ReadBodyAsync(HttpRequest request, Client.EosClient caller)
     {
         if (!request.HasJsonContentType())

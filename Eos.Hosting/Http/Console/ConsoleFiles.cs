@@ -7,10 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Contents of files. They pass through this port, because a page talks to its own origin only.</summary>
+/// <summary>Handles the console's file routes. Contents are proxied, as pages call only their own origin.</summary>
 internal static class ConsoleFiles
 {
-    /// <summary>The browser saves the file, and never shows it.</summary>
+    /// <summary>Sends a file as an attachment, so that the browser saves it and never displays it.</summary>
     public static Task DownloadAsync(ConsoleCall call)
     {
         SendAsAttachment(call.Http.Response, call["path"].Split('/')[^1]);
@@ -31,7 +31,7 @@ internal static class ConsoleFiles
 
     public static Task UploadAsync(ConsoleCall call) => call.Parts.Contents.PutAsync(TransferOf(call));
 
-    /// <summary>The command knows neither the scheme nor the name by which the browser has come.</summary>
+    /// <summary>Creates a share link with the browser's origin, which is not available to the command.</summary>
     public static async Task ShareAsync(ConsoleCall call)
     {
         const string host = "console";
@@ -42,7 +42,7 @@ internal static class ConsoleFiles
         await call.TellAsync(origin + printed.Split($"http://{host}", 2)[^1]);
     }
 
-    /// <summary>The command describes a hard link itself. The console shows its file, under the link's name.</summary>
+    /// <summary>Describes an entry. Unlike the command, shows a hard link's target under the link's name.</summary>
     public static async Task DescribeAsync(ConsoleCall call)
     {
         if (await DescribeLinkedFileAsync(call) is not { } info)
@@ -56,7 +56,7 @@ internal static class ConsoleFiles
         await call.ListWithOwnersAsync([JsonElement.Parse(info.ToJsonString())]);
     }
 
-    /// <summary>Null: the path is not a hard link, or the caller may not enter the directory of its file.</summary>
+    /// <summary>Returns null unless the path is a hard link whose target directory the caller may enter.</summary>
     private static async Task<JsonNode?> DescribeLinkedFileAsync(ConsoleCall call)
     {
         try

@@ -4,12 +4,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Lists that are too long as their commands print them: these come in pages, or with fewer keys.</summary>
+/// <summary>Handles listings whose command output is too large, by paging them or returning fewer fields.</summary>
 internal static class ConsoleLists
 {
     private const int PageSize = 200;
 
-    /// <summary>A page of the index may hold only files that have healed meanwhile.</summary>
+    /// <summary>The max number of index pages to read. A page may hold only files that were since repaired.</summary>
     private const int MaxPagesAtRisk = 20;
 
     public static async Task DisksAsync(ConsoleCall call) =>

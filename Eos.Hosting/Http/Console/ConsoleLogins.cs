@@ -8,17 +8,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>The console's cookie. It holds a session or a token, and only the gateway judges either.</summary>
+/// <summary>Handles console logins. The cookie holds a session or a token, which only the gateway validates.</summary>
 internal static class ConsoleLogins
 {
     public const string Cookie = "eos-console",
         App = "console";
 
-    /// <summary>Browsers drop larger cookies without a word.</summary>
+    /// <summary>The max token length. Browsers silently drop larger cookies.</summary>
     private const int LongestToken = 4000;
 
-    /// <summary>The cookie counts before a certificate, and after what a request says in its headers.</summary>
-    /// <exception cref="EosException">EACCES.</exception>
+    /// <summary>Applies the cookie, which overrides a certificate but not credentials in the headers.</summary>
+    /// <exception cref="EosException">EACCES: the session requires TLS.</exception>
     public static CallerCredentials WithCookie(CallerCredentials credentials, HttpContext http, bool needsTls)
     {
         if (
@@ -52,7 +52,7 @@ internal static class ConsoleLogins
     public static Task ListMethodsAsync(ConsoleCall call) =>
         call.ListAsync([new { Sso = call.Parts.Accounts.HasSingleSignOn }]);
 
-    /// <summary>The change ends all sessions of the user, so this browser gets a new one.</summary>
+    /// <summary>Changes the password. That ends all of the user's sessions, so this browser gets a new one.</summary>
     public static async Task ChangePasswordAsync(ConsoleCall call)
     {
         var (http, accounts) = (call.Http, call.Parts.Accounts);
@@ -64,7 +64,7 @@ internal static class ConsoleLogins
         await call.TellAsync("success: the password is changed, and your other logins have ended");
     }
 
-    /// <summary>Both legs of a single sign-on. The browser ends at the first page, which shows an error.</summary>
+    /// <summary>Handles the start and the callback of a single sign-on. Errors are shown on the start page.</summary>
     public static async Task SignOnAsync(HttpContext http, string path, ConsoleParts parts)
     {
         try
@@ -72,7 +72,7 @@ internal static class ConsoleLogins
             RequireTls(http, parts.Settings.ConsoleNeedsTls);
             if (path == SingleSignOn.StartPath)
             {
-                // Another site could have a visitor bind his identity to the account of its own invitation.
+                // Ignore a cross-site invitation: it could bind a visitor's identity to an attacker's account.
                 var invitation = OtherSites.Sent(http.Request) ? "" : http.Request.Query["invitation"].ToString();
                 await parts.Accounts.Provider.StartAsync(http, invitation);
                 return;
@@ -88,7 +88,7 @@ internal static class ConsoleLogins
         }
     }
 
-    /// <summary>Whether only a new login helps.</summary>
+    /// <summary>Checks whether an error means that the user must log in again.</summary>
     public static bool HasEnded(EosException refusal) =>
         refusal.Message is ConsoleSession.Ended or ClaimRules.NeedsLogin
         || refusal.Message == Lineage.Revoked.Text
@@ -103,7 +103,7 @@ internal static class ConsoleLogins
         }
         catch (EosException over) when (HasEnded(over))
         {
-            // only the cookie is left of it
+            // The session has already ended; only the cookie remains to be deleted.
         }
         call.Http.Response.Cookies.Delete(Cookie, OptionsOf(call.Http));
         await call.TellAsync("success: logged out");
@@ -143,7 +143,7 @@ internal static class ConsoleLogins
         return ConsoleSession.LoginOf(report.Lines[0], secret);
     }
 
-    /// <summary>Browsers send a ticket of Kerberos only when asked, so it is exchanged for a session.</summary>
+    /// <summary>Gets a login code for a certificate or Kerberos ticket. Browsers send tickets only if asked.</summary>
     private static async Task<string> AskForCodeAsync(ConsoleCall call)
     {
         if (call.Shown is { Identity.Credentials: Proof.None, Key: "" })

@@ -4,8 +4,8 @@ using Eos.Api;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The routes as OpenAPI 3.0. The pages make their dialogs of it: `x-eos-command` is the command that does the same,
-/// `x-eos-right` who may, and `x-eos-warning` what to ask first.
+/// Describes the routes in OpenAPI 3.0. The pages build their dialogs from it: <c>x-eos-command</c> is the equivalent
+/// command, <c>x-eos-right</c> the required right, and <c>x-eos-warning</c> the confirmation text.
 /// </summary>
 internal static class ConsoleOpenApi
 {

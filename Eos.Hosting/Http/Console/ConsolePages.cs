@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>The files of the folder `Pages`, which are embedded as they are, and the OpenAPI document.</summary>
+/// <summary>Serves the embedded files of the <c>Pages</c> directory, and the OpenAPI document.</summary>
 internal static class ConsolePages
 {
     public const string Document = "openapi.json";
@@ -19,8 +19,8 @@ internal static class ConsolePages
         [".txt"] = "text/plain; charset=utf-8",
     };
 
-    /// <param name="path">What follows `/console`.</param>
-    /// <exception cref="EosException">ENOENT.</exception>
+    /// <summary>Sends the file at a path relative to <c>/console</c>.</summary>
+    /// <exception cref="EosException">ENOENT: no such file.</exception>
     public static async Task AnswerAsync(HttpContext http, string path)
     {
         var response = http.Response;

@@ -2,8 +2,8 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>What a parameter means, in all routes that have it.</summary>
-/// <param name="Choices">None: any text.</param>
+/// <summary>Describes a parameter for all routes that use it.</summary>
+/// <param name="Choices">The allowed values; empty allows any text.</param>
 internal sealed record ParameterMeaning(string Title, string Description = "", params string[] Choices);
 
 internal static class ConsoleParameters
@@ -67,8 +67,8 @@ internal static class ConsoleParameters
         ["version"] = new("Version", "The version name as shown in the listing."),
     };
 
-    /// <summary>Commands would look for a relative path below the working directory of the node.</summary>
-    /// <exception cref="EosException">EINVAL.</exception>
+    /// <summary>Validates a value. Relative paths would resolve against the node's working directory.</summary>
+    /// <exception cref="EosException">EINVAL: the value is invalid.</exception>
     public static void Check(string name, string value)
     {
         if (name is "path" or "to" or "folder" or "backups" && value[0] != '/')

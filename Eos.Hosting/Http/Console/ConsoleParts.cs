@@ -5,8 +5,8 @@ using Eos.Host.XRootD.Commands;
 
 namespace Eos.Host.Http;
 
-/// <summary>What the console needs of its node.</summary>
-/// <param name="Node">The node's own client; it refuses while the node starts.</param>
+/// <summary>The console's dependencies.</summary>
+/// <param name="Node">Returns the node's own client; throws while the node starts.</param>
 internal sealed record ConsoleParts(
     HttpSettings Settings,
     Func<EosClient> Node,
@@ -17,7 +17,7 @@ internal sealed record ConsoleParts(
     AccountLogins Accounts
 )
 {
-    /// <summary>For what all running commands have printed.</summary>
+    /// <summary>The memory budget for the output of all running commands.</summary>
     public ByteBudget Budget { get; } = new(64 << 20);
 
     public OwnerNames Names => Settings.Names;

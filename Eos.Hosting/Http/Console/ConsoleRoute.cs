@@ -5,14 +5,13 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>A value that a route takes.</summary>
 internal sealed record RouteParameter(string Name, bool IsOptional);
 
 /// <summary>
-/// One route below `/console/api/`, and the command of `eos` that it stands for. In options and words, `{name}` is the
-/// value of a parameter; a word with an empty `{name?}` is left out.
+/// A route under <c>/console/api/</c>, and its equivalent <c>eos</c> command. In options and arguments, <c>{name}</c>
+/// is a parameter's value; an argument with an empty <c>{name?}</c> is omitted.
 /// </summary>
-/// <param name="Verb">The command with its sub-commands. Empty: no command does the same.</param>
+/// <param name="Verb">The command with its subcommands, or empty if there is no equivalent command.</param>
 internal sealed partial record ConsoleRoute(
     string Method,
     string Name,
@@ -21,22 +20,22 @@ internal sealed partial record ConsoleRoute(
     string Arguments = ""
 )
 {
-    /// <summary>With blanks between, each as `--flag` or `--option={name}`.</summary>
+    /// <summary>The command's options, separated by spaces, each as <c>--flag</c> or <c>--option={name}</c>.</summary>
     public string Options { get; init; } = "";
 
-    /// <summary>Parameters that the command has not, written as words are.</summary>
+    /// <summary>Additional parameters that the command does not have, in the syntax of arguments.</summary>
     public string More { get; init; } = "";
 
-    /// <summary>What is lost or interrupted by it, for a page to ask first. Empty: nothing.</summary>
+    /// <summary>The confirmation text, which states what the action loses or interrupts. May be empty.</summary>
     public string Warning { get; init; } = "";
 
-    /// <summary>Who may, where the table of administrators' commands does not say it by the verb.</summary>
+    /// <summary>The required right, if it can't be derived from the verb in the admin command table.</summary>
     public AdminRight? Needs { get; init; }
 
-    /// <summary>Answers in place of the command, whose output is too long or not of the right form.</summary>
+    /// <summary>A handler that replaces the command, when its output is too long or has the wrong format.</summary>
     public Func<ConsoleCall, Task>? Answer { get; init; }
 
-    /// <summary>As the gateway will judge it. For commands about files, the directory decides.</summary>
+    /// <summary>The right that the gateway requires. File commands depend on directory permissions instead.</summary>
     public AdminRight Right =>
         Needs
         ?? AdminTable.All.Values.FirstOrDefault(row => $"{row.Noun} {row.Verb}".TrimEnd() == Verb)?.Right
@@ -47,10 +46,11 @@ internal sealed partial record ConsoleRoute(
             .Matches($"{Options} {Arguments} {More}")
             .Select(found => new RouteParameter(found.Groups["name"].Value, found.Groups["optional"].Success));
 
-    /// <summary>The command as it is typed, with its placeholders.</summary>
+    /// <summary>The command line, with its placeholders.</summary>
     public string Command => string.Join(' ', [$"eos {Verb}", .. Split(Options), .. Split(Arguments)]);
 
-    /// <exception cref="EosException">EINVAL: a value is missing, or is not one of the route.</exception>
+    /// <summary>Validates parameter values.</summary>
+    /// <exception cref="EosException">EINVAL: a parameter is missing, unknown or invalid.</exception>
     public void Check(IReadOnlyDictionary<string, string> values)
     {
         var parameters = Parameters.ToList();
@@ -64,7 +64,7 @@ internal sealed partial record ConsoleRoute(
             ConsoleParameters.Check(name, value);
     }
 
-    /// <summary>No value can be taken for an option.</summary>
+    /// <summary>Builds the command's arguments so that no value can be parsed as an option.</summary>
     public CommandArguments ArgumentsFor(IReadOnlyDictionary<string, string> values)
     {
         var args = new CommandArguments(Split(Verb));

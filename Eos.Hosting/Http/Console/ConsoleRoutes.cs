@@ -2,7 +2,7 @@ using Eos.Admin;
 
 namespace Eos.Host.Http;
 
-/// <summary>All that the console shows and does. The pages and the OpenAPI document are made of this table.</summary>
+/// <summary>The table of all console routes. The pages and the OpenAPI document are generated from it.</summary>
 internal static class ConsoleRoutes
 {
     public const string Get = "GET",

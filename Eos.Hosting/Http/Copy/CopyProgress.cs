@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>How far a third-party copy is. The transfer writes it, and one watcher reads it.</summary>
+/// <summary>The progress of a third-party copy. The transfer updates it, and one monitor reads it.</summary>
 internal sealed class CopyProgress(CopySettings settings, Instant start) : IProgress<long>
 {
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -13,7 +13,7 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
     private long _bytes;
     private volatile bool _isStoring;
 
-    /// <summary>Ends when both sides have agreed to the copy.</summary>
+    /// <summary>A task that completes when both sides have accepted the copy.</summary>
     public Task Begun => _begun.Task;
 
     public long Bytes => Interlocked.Read(ref _bytes);
@@ -24,10 +24,10 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
         _begun.TrySetResult();
     }
 
-    /// <summary>All bytes have come. The commit has a time limit of its own.</summary>
+    /// <summary>Stops the stall checks once all bytes have arrived. The commit has its own timeout.</summary>
     public void Stores() => _isStoring = true;
 
-    /// <summary>Why the copy is given up; null: it goes on. The rate is judged over twice the timeout.</summary>
+    /// <summary>Returns the reason to abort the copy, or null. The rate is measured over twice the timeout.</summary>
     public string? Judge(Instant now)
     {
         var bytes = Bytes;
@@ -41,14 +41,14 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
         var time = now - _lastJudged.At;
         if (time < 2 * settings.Timeout)
             return null;
-        var moved = Math.Abs(bytes - _lastJudged.Bytes); // a redirection starts a push again
+        var moved = Math.Abs(bytes - _lastJudged.Bytes); // A redirect restarts a push, so the count can drop.
         _lastJudged = (now, bytes);
         return moved < settings.MinRate * time.TotalSeconds
             ? $"less than {settings.MinRate} bytes a second have moved for {time.TotalSeconds:0} s"
             : null;
     }
 
-    /// <summary>The lines that FTS and davix read.</summary>
+    /// <summary>Formats the performance marker that FTS and davix read.</summary>
     public string Marker(Instant now, IPEndPoint? remote) =>
         string.Create(
             CultureInfo.InvariantCulture,

@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>The headers of a COPY from or to another server.</summary>
-/// <param name="IsPull">The other server is the source.</param>
-/// <param name="Remote">Its query may have a token: it is not for logs or error texts.</param>
-/// <param name="Delegated">Each `TransferHeaderName` as `Name`: for that server, and for no other.</param>
-/// <param name="Sums">What the client says of the file.</param>
-/// <param name="NeedsSum">The copy fails if the other server tells no checksum.</param>
+/// <summary>The headers of a third-party COPY.</summary>
+/// <param name="IsPull">Whether the remote server is the source.</param>
+/// <param name="Remote">The remote URL. Its query may hold a token, so keep it out of logs and errors.</param>
+/// <param name="Delegated">Each <c>TransferHeaderName</c> as <c>Name</c>, to be sent only to the remote server.</param>
+/// <param name="Sums">The checksums that the client expects.</param>
+/// <param name="NeedsSum">Whether the copy fails if the remote server reports no checksum.</param>
 internal sealed record CopyRequest(
     bool IsPull,
     Uri Remote,
@@ -22,7 +22,7 @@ internal sealed record CopyRequest(
     private const string Prefix = "TransferHeader";
     private const int MaxDelegated = 32;
 
-    /// <summary>They would change what a request is, or whom it is for.</summary>
+    /// <summary>Headers that are never forwarded, because they would change a request's meaning or target.</summary>
     private static readonly FrozenSet<string> NotDelegated = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "",
@@ -37,12 +37,12 @@ internal sealed record CopyRequest(
         "Upgrade"
     );
 
-    /// <summary>Programs of the grid expect markers also where both files are at this server.</summary>
+    /// <summary>Checks for a third-party COPY. Grid clients expect markers even if both files are local.</summary>
     public static bool IsOne(HttpRequest request) =>
         request.Headers.Keys.Any(name => IsDelegated(name) || Is(name, "Source") || Is(name, "Credential"))
         || DavHeaders.IsForOtherServer(request);
 
-    /// <exception cref="EosException">EINVAL.</exception>
+    /// <summary>Parses the headers. Fails with EINVAL if one is invalid.</summary>
     public static CopyRequest Read(HttpRequest request)
     {
         var headers = request.Headers;

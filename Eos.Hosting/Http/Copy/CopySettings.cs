@@ -3,11 +3,11 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>`eos.grid.copy`: third-party copies by HTTP.</summary>
-/// <param name="MaxRunning">At this node at once; 0: there are none.</param>
-/// <param name="MarkerInterval">How often the client hears of the progress.</param>
-/// <param name="Timeout">How long a copy may move no byte, or stay below <paramref name="MinRate"/>.</param>
-/// <param name="MinRate">Bytes a second.</param>
+/// <summary>The <c>eos.grid.copy</c> settings for HTTP third-party copies.</summary>
+/// <param name="MaxRunning">The max concurrent copies on this node; 0 disables them.</param>
+/// <param name="MarkerInterval">How often the client is sent a progress marker.</param>
+/// <param name="Timeout">How long a copy may stall or stay below <paramref name="MinRate"/>.</param>
+/// <param name="MinRate">In bytes per second.</param>
 internal sealed record CopySettings(int MaxRunning, TimeSpan MarkerInterval, TimeSpan Timeout, long MinRate)
 {
     public static CopySettings From(Settings s)

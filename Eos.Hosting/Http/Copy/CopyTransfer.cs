@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Moves the bytes of one third-party copy through this node. The caller's rights here are judged before the other
-/// server is asked anything.
+/// Streams one third-party copy through this node. The caller's local permissions are checked before the remote server
+/// is contacted.
 /// </summary>
 internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, RemoteServer remote, CopyProgress progress)
 {
@@ -118,7 +118,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
             throw Mismatch($"{remote.Name} tells no checksum that the file has here");
     }
 
-    /// <summary>Not every server obeys `If-None-Match`.</summary>
+    /// <summary>Checks with HEAD that the target is absent, since some servers ignore If-None-Match.</summary>
     private async Task RequireAbsentAsync(CancellationToken cancel)
     {
         using var there = await remote.SendAsync(HttpMethod.Head, _ => { }, cancel);
@@ -136,7 +136,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
             request.Headers.TryAddWithoutValidation("If-None-Match", "*");
     }
 
-    /// <summary>None if the server refuses HEAD, as it does for a URL that is signed for another method.</summary>
+    /// <summary>Gets the remote checksums, or none if HEAD is rejected, as with a presigned URL.</summary>
     private async Task<IReadOnlyList<Checksum>> AskSumsAsync(ChecksumType wanted, CancellationToken cancel)
     {
         using var answer = await remote.SendAsync(HttpMethod.Head, request => Want(request, wanted), cancel);
@@ -155,7 +155,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
             select sum,
         ];
 
-    /// <summary>Checksums of different types say nothing of each other.</summary>
+    /// <summary>Throws if two checksums of the same type differ. Different types are not compared.</summary>
     private static void RequireSame(IReadOnlyList<Checksum> expected, IReadOnlyList<Checksum> found, string whose)
     {
         foreach (var sum in expected)
@@ -170,7 +170,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
     private static HttpRefusal Mismatch(string text) =>
         new(StatusCodes.Status412PreconditionFailed, Errno.Invalid, text);
 
-    /// <summary>The file as the body of a request.</summary>
+    /// <summary>A request body that streams the local file.</summary>
     private sealed class StoredFile(NamespaceCall call, long size, CopyProgress progress) : HttpContent
     {
         protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

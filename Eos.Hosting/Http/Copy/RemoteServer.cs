@@ -6,15 +6,15 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>The other end of one third-party copy, and the servers that it redirects to.</summary>
+/// <summary>The HTTP client for the remote end of one third-party copy, including its redirect targets.</summary>
 internal sealed class RemoteServer : IDisposable
 {
     private const int MaxRedirects = 16;
 
-    /// <summary>Some servers never answer `Expect: 100-continue`.</summary>
+    /// <summary>The first attempt's timeout. Some servers never answer <c>Expect: 100-continue</c>.</summary>
     private static readonly TimeSpan ShortContinueTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Other servers need time to redirect, and close the connection if the body has begun by then.</summary>
+    /// <summary>The retry's timeout, for servers that redirect slowly and disconnect if the body has started.</summary>
     private static readonly TimeSpan LongContinueTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CopyRequest _order;
@@ -41,10 +41,10 @@ internal sealed class RemoteServer : IDisposable
         }
     }
 
-    /// <summary>No request goes out in the clear.</summary>
+    /// <summary>Whether requests without TLS are rejected.</summary>
     public bool NeedsTls { get; init; }
 
-    /// <summary>Where the last connection was made to; null: nowhere yet.</summary>
+    /// <summary>The address of the last connection, or null if there has been none.</summary>
     public IPEndPoint? Connected { get; private set; }
 
     public string Name => $"the {(_order.IsPull ? "source" : "destination")} {_order.Remote.Authority}";
@@ -55,9 +55,9 @@ internal sealed class RemoteServer : IDisposable
         _httpForRetry.Dispose();
     }
 
-    /// <summary>The answer that is no redirection, whatever its status.</summary>
-    /// <param name="prepare">Gives each request its own headers and body.</param>
-    /// <exception cref="HttpRefusal">There is none.</exception>
+    /// <summary>Sends a request, follows redirects, and returns the final response, whatever its status.</summary>
+    /// <param name="prepare">Sets the headers and body of each request.</param>
+    /// <exception cref="HttpRefusal">No final response was received.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         HttpMethod method,
         Action<HttpRequestMessage> prepare,
@@ -79,7 +79,7 @@ internal sealed class RemoteServer : IDisposable
         throw Fails("it redirects without end");
     }
 
-    /// <summary>Its refusals keep their status, but for those that would speak of the client's own login.</summary>
+    /// <summary>Converts a remote error. 401 and 407 become 403, as the client's own login is not at fault.</summary>
     public HttpRefusal Refusal(HttpResponseMessage answer)
     {
         var text = $"{Name} answers {answer.RequestMessage!.Method} with {(int)answer.StatusCode}";
@@ -118,7 +118,7 @@ internal sealed class RemoteServer : IDisposable
         }
         catch (HttpRequestException failure)
         {
-            // what a server that speaks no HTTP has said is not for the client
+            // Do not leak the output of a non-HTTP server to the client.
             throw failure.GetBaseException() switch
             {
                 EosException own => own,
@@ -147,7 +147,7 @@ internal sealed class RemoteServer : IDisposable
         }
     }
 
-    /// <summary>The address that is judged is the one that is dialled, whatever the name stands for later.</summary>
+    /// <summary>Connects to the very address that was checked, so a later DNS change can't bypass the check.</summary>
     private async ValueTask<Stream> ConnectAsync(DnsEndPoint to, CancellationToken cancel)
     {
         var addresses = IPAddress.TryParse(to.Host, out var literal)
@@ -160,7 +160,7 @@ internal sealed class RemoteServer : IDisposable
             try
             {
                 await socket.ConnectAsync(place, cancel);
-                Connected = (IPEndPoint)socket.RemoteEndPoint!; // fails if the server has reset it already
+                Connected = (IPEndPoint)socket.RemoteEndPoint!; // Throws if the server has already reset it.
                 return new NetworkStream(socket, ownsSocket: true);
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Eos.Host.Http;
 
-/// <summary>Parses the URLs of other servers. Escapes stay as written, because they may be signed.</summary>
+/// <summary>Parses the URLs of remote servers. Escapes are preserved, because a URL may be signed.</summary>
 internal static partial class RemoteUrl
 {
     private static readonly UriCreationOptions AsWritten = new()
@@ -10,7 +10,7 @@ internal static partial class RemoteUrl
         DangerousDisablePathAndQueryCanonicalization = true,
     };
 
-    /// <summary>Null: it is not an absolute HTTP or HTTPS URL, or it has a password.</summary>
+    /// <summary>Returns null if the text is not an absolute HTTP or HTTPS URL, or contains credentials.</summary>
     public static Uri? Parse(string text)
     {
         if (
@@ -25,7 +25,7 @@ internal static partial class RemoteUrl
         return new Uri(url.GetLeftPart(UriPartial.Authority) + slash + target, AsWritten);
     }
 
-    /// <summary>Resolves the Location header of a redirect. Null: as for <see cref="Parse"/>.</summary>
+    /// <summary>Resolves a redirect's Location header. Returns null where <see cref="Parse"/> does.</summary>
     public static Uri? Resolve(Uri from, string location)
     {
         var origin = new Uri(from.OriginalString);

@@ -6,10 +6,10 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// COPY from or to another server. What fails before the bytes move has its own status. Then the answer is 202 with
-/// markers of progress, and its last line says how the copy has ended. A copy ends with its client's connection.
+/// Handles COPY from or to another server. Early failures get their own status. Once bytes move, the response is 202
+/// with progress markers and a final result line. A copy is aborted if its client disconnects.
 /// </summary>
-/// <param name="dataPort">The number of this node's data port; 0: it has none.</param>
+/// <param name="dataPort">Returns this node's data port, or 0 if it has none.</param>
 internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IClock clock)
 {
     private readonly SourceAuthorities _authorities = new(http.Tls?.TrustedForServers ?? "");
@@ -38,7 +38,7 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         }
     }
 
-    /// <summary>One user gets half of the node's copies.</summary>
+    /// <summary>Registers a running copy. One user may use at most half of the node's slots.</summary>
     private void Admit(uint uid, int max)
     {
         lock (_running)
@@ -49,7 +49,7 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         }
     }
 
-    /// <summary>A client behind a web front end is on another machine, although its connection is not.</summary>
+    /// <summary>Returns the addresses that a copy may use. A client behind a web front end counts as remote.</summary>
     private CopySources AddressesFor(HttpContext context)
     {
         var connection = context.Connection;
@@ -90,8 +90,8 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         }
     }
 
-    /// <summary>Writes markers until the copy ends, or is too slow.</summary>
-    /// <returns>Why it is too slow; null: it has ended.</returns>
+    /// <summary>Writes progress markers until the copy ends or stalls.</summary>
+    /// <returns>The reason for the stall, or null if the copy ended.</returns>
     private async Task<string?> MarkAsync(NamespaceCall call, Task copying, CopyProgress progress, RemoteServer remote)
     {
         while (true)

@@ -11,15 +11,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// ownCloud's uploads in parts: PUT of `NAME-chunking-ID-COUNT-INDEX`, in any order and to any node. The parts wait
-/// as files in a hidden directory, and the request that brings the last one joins them.
+/// Handles ownCloud chunked uploads: PUTs of <c>NAME-chunking-ID-COUNT-INDEX</c>, in any order and to any node. Parts
+/// are stored in a hidden directory, and the request with the last part joins them.
 /// </summary>
 internal static partial class ChunkedUploads
 {
     public const string Header = "OC-Chunked";
     public const int MaxParts = MultipartUpload.MaxParts;
 
-    /// <param name="query">EOS's keys for the whole file.</param>
+    /// <summary>Stores one part. <c>query</c> holds the EOS options for the whole file.</summary>
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
     {
         var (path, id, count, index) = Parse(call.Path);
@@ -44,7 +44,7 @@ internal static partial class ChunkedUploads
         }
         catch (EosException wrong) when (wrong.Why == Errno.Invalid)
         {
-            await upload.DropAsync(); // after any other failure, the client repeats the last part alone
+            await upload.DropAsync(); // After any other failure, the client retries only the last part.
             throw;
         }
 
@@ -93,7 +93,7 @@ internal static partial class ChunkedUploads
         int Number(int group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Makes the directory of the parts, or checks that no other user has made it.</summary>
+    /// <summary>Creates the directory for the parts, and checks that it does not belong to another user.</summary>
     private static async Task<(MultipartUpload Upload, uint Owner)> BeginAsync(
         NamespaceCall call,
         string path,

@@ -5,14 +5,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>The headers of RFC 4918, section 10. A malformed one is EINVAL.</summary>
+/// <summary>Parses the WebDAV headers of RFC 4918, section 10. A malformed header fails with EINVAL.</summary>
 internal static class DavHeaders
 {
     public const int Infinity = int.MaxValue;
 
     private const string TokenScheme = "opaquelocktoken:";
 
-    /// <summary>0, 1 or <see cref="Infinity"/>; null: the request does not say.</summary>
+    /// <summary>Returns 0, 1 or <see cref="Infinity"/>, or null if the header is missing.</summary>
     public static int? Depth(HttpRequest request) =>
         request.Headers["Depth"].ToString().ToLowerInvariant() switch
         {
@@ -31,7 +31,7 @@ internal static class DavHeaders
             _ => throw Invalid("Overwrite is T or F"),
         };
 
-    /// <summary>The path of `Destination`, without a slash at its end.</summary>
+    /// <summary>Returns the path in <c>Destination</c>, without a trailing slash.</summary>
     public static string Destination(HttpRequest request)
     {
         var text = request.Headers["Destination"].ToString();
@@ -45,7 +45,7 @@ internal static class DavHeaders
     public static bool IsForOtherServer(HttpRequest request) =>
         request.Headers["Destination"].ToString() is [not '/', ..] text && !IsHere(text, request);
 
-    /// <summary>For how long a lock is granted.</summary>
+    /// <summary>Returns the duration to grant for a lock, in seconds.</summary>
     public static int Seconds(HttpRequest request)
     {
         const string unit = "Second-";
@@ -59,7 +59,7 @@ internal static class DavHeaders
 
     public static string TokenOf(WriteLock held) => TokenScheme + held.Id;
 
-    /// <summary>The id in a lock token, with or without its angle brackets. Null: it is none of ours.</summary>
+    /// <summary>Returns the id in a lock token (angle brackets are optional), or null for a foreign token.</summary>
     public static string? LockIdOf(string token) =>
         token.Trim('<', '>') is var bare
         && bare.StartsWith(TokenScheme, StringComparison.Ordinal)
@@ -67,7 +67,7 @@ internal static class DavHeaders
             ? $"{id}"
             : null;
 
-    /// <summary>Behind a proxy that ends TLS, scheme and default port differ from those of the request.</summary>
+    /// <summary>Checks whether a URL names this server. A TLS proxy changes the scheme and default port.</summary>
     private static bool IsHere(string text, HttpRequest request) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
             ? url.Host.Equals(request.Host.Host, StringComparison.OrdinalIgnoreCase)

@@ -9,10 +9,10 @@ using static Eos.Host.Http.DavXml;
 
 namespace Eos.Host.Http;
 
-/// <summary>LOCK, UNLOCK and the `If` header. Directories enforce the locks: <see cref="DavRules"/>.</summary>
+/// <summary>Handles LOCK, UNLOCK and the If header. <see cref="DavRules"/> enforces the locks.</summary>
 internal static class DavLocks
 {
-    /// <summary>A deep lock is put on each directory of its tree.</summary>
+    /// <summary>The max number of directories under a deep lock, which is stored on each of them.</summary>
     public const int MaxDirectories = 1000;
 
     private const int MaxOwnerLength = 2048;
@@ -22,7 +22,7 @@ internal static class DavLocks
     public static IEnumerable<WriteLock> In(IReadOnlyDictionary<string, string> attributes) =>
         WriteLock.In(attributes, Now);
 
-    /// <summary>None if the entry is gone, or closed to the caller.</summary>
+    /// <summary>Returns an entry's attributes, or none if it does not exist or access is denied.</summary>
     public static async Task<ImmutableSortedDictionary<string, string>> AttributesAsync(NamespaceCall call, string path)
     {
         try
@@ -36,11 +36,11 @@ internal static class DavLocks
         }
     }
 
-    /// <summary>The locks that cover all entries of a directory.</summary>
+    /// <summary>Returns the locks that cover all entries of a directory.</summary>
     public static async Task<IReadOnlyList<WriteLock>> DeepOfAsync(NamespaceCall call, string directory) =>
         [.. In(await AttributesAsync(call, directory)).Where(held => held.IsDeep)];
 
-    /// <exception cref="EosException">ESTALE: the header has lists, and none holds.</exception>
+    /// <summary>Evaluates the If header. Fails with ESTALE if it has lists and none is satisfied.</summary>
     public static async Task CheckAsync(NamespaceCall call, IfHeader header)
     {
         foreach (var list in header.Lists)
@@ -58,8 +58,8 @@ internal static class DavLocks
             throw new EosException(Errno.Stale, "no condition of the If header holds");
     }
 
-    /// <summary>A directory is moved and removed by its parent, which does not know its locks.</summary>
-    /// <returns>Its locks, of which the request names one.</returns>
+    /// <summary>Checks locks for a move or removal, because the parent directory does not have them.</summary>
+    /// <returns>The entry's locks. If there are any, the request must submit one.</returns>
     public static async Task<IReadOnlyList<WriteLock>> RequireAsync(NamespaceCall call, string path)
     {
         var locks = In(await AttributesAsync(call, path)).ToList();
@@ -103,11 +103,11 @@ internal static class DavLocks
         call.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>Puts a deep lock on a tree that has come into it.</summary>
+    /// <summary>Extends a deep lock to a tree that was moved under it.</summary>
     public static async Task ExtendAsync(NamespaceCall call, string top, WriteLock held) =>
         await TakeAsync(call, await WalkAsync(call, top, held), held);
 
-    /// <summary>Takes a lock off an entry and all below. The top is last, so that a failure can be repeated.</summary>
+    /// <summary>Unlocks an entry and its descendants. The top comes last, so that a failure can be retried.</summary>
     public static async Task ReleaseAsync(NamespaceCall call, string top, WriteLock held)
     {
         foreach (var path in Enumerable.Reverse(await TreeOfAsync(call, top, held)))
@@ -149,7 +149,7 @@ internal static class DavLocks
         return new WriteLock($"{Guid.NewGuid()}", expires, scope == Dav + "shared", depth != 0, call.Name, owner);
     }
 
-    /// <summary>A name that is locked before it exists becomes an empty file.</summary>
+    /// <summary>Creates the empty file that results from locking a name that does not exist.</summary>
     private static async Task CreateAsync(NamespaceCall call)
     {
         try
@@ -162,7 +162,7 @@ internal static class DavLocks
         }
     }
 
-    /// <summary>All or none. What can't be taken back after a failure ends with its time.</summary>
+    /// <summary>Locks all paths or none. A lock that can't be rolled back after a failure expires.</summary>
     private static async Task TakeAsync(NamespaceCall call, List<string> paths, WriteLock fresh)
     {
         var taken = 0;
@@ -195,14 +195,14 @@ internal static class DavLocks
     public static bool IsSubmitted(NamespaceCall call, WriteLock held) =>
         call.Client.Claim.LockIds.Split(' ').Contains(held.Id);
 
-    /// <summary>A directory above may have another name by now.</summary>
+    /// <summary>Returns the lock's root, or the request path if an ancestor has been renamed since.</summary>
     private static string RootOf(NamespaceCall call, WriteLock held) =>
         NamespaceCall.IsWithin(call.Name, held.Root) ? held.Root : call.Name;
 
     private static async Task<IEnumerable<WriteLock>> CoveringAsync(NamespaceCall call, string path) =>
         In(await AttributesAsync(call, path)).Concat(await DeepOfAsync(call, NamespaceCall.ParentOf(path)));
 
-    /// <summary>Clients also name the lock of the directory when they make or remove a name in it.</summary>
+    /// <summary>Returns the locks of an entry and its parent; clients name both to create or remove it.</summary>
     private static async Task<IEnumerable<WriteLock>> AroundAsync(NamespaceCall call, string path) =>
         In(await AttributesAsync(call, path)).Concat(In(await AttributesAsync(call, NamespaceCall.ParentOf(path))));
 
@@ -211,8 +211,8 @@ internal static class DavLocks
             ? await WalkAsync(call, top, null)
             : [top];
 
-    /// <summary>The directories of a tree, each before those below it.</summary>
-    /// <param name="fresh">A new lock, with which no lock of a file may conflict.</param>
+    /// <summary>Returns the directories of a tree, parents first.</summary>
+    /// <param name="fresh">A new lock to check for conflicts with file locks, or null.</param>
     private static async Task<List<string>> WalkAsync(NamespaceCall call, string top, WriteLock? fresh)
     {
         List<string> directories = [top];

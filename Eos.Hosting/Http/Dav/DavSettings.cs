@@ -5,8 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>`eos.dav`: the ports that take and give the bytes themselves.</summary>
-/// <param name="IsAtHttpPorts">The other ports for names do so too.</param>
+/// <summary>The <c>eos.dav</c> settings: ports that transfer file contents without redirecting.</summary>
+/// <param name="IsAtHttpPorts">Whether the other namespace ports do so too.</param>
 internal sealed record DavSettings(int Port, int TlsPort, bool IsAtHttpPorts)
 {
     private static readonly Lazy<DavSettings> Default = new(() => From(new Settings(Settings.Reference, "eos.dav")));

@@ -8,12 +8,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>COPY, MOVE and DELETE of files and trees. What can be known to fail is refused before a target is touched.
-/// Work
-/// that fails in part is answered 207, with the members that have failed.</summary>
+/// <summary>
+/// Handles COPY, MOVE and DELETE of files and trees. Predictable failures are rejected before the target is changed. A
+/// partial failure returns 207 with the members that failed.
+/// </summary>
 internal static class DavTrees
 {
-    /// <summary>After so many failures a copy ends, and no more are reported.</summary>
+    /// <summary>The max number of failures to report. A copy stops when it reaches this number.</summary>
     private const int MaxFailures = 1000;
 
     public static async Task CopyAsync(NamespaceCall call)
@@ -51,7 +52,7 @@ internal static class DavTrees
         else
             await MoveOverAsync(call, to);
 
-        // locks stay where they were taken
+        // Locks do not move with the resource.
         var above =
             source.Kind == EntryKind.Directory ? await DavLocks.DeepOfAsync(call, NamespaceCall.ParentOf(to)) : [];
         foreach (var held in locks.ExceptBy(above.Select(one => one.Id), one => one.Id))
@@ -65,7 +66,7 @@ internal static class DavTrees
         Answer(call, target);
     }
 
-    /// <param name="takesAll">Otherwise it must be empty.</param>
+    /// <summary>Deletes a directory, which must be empty unless <paramref name="takesAll"/> is set.</summary>
     public static async Task DeleteDirectoryAsync(NamespaceCall call, bool takesAll)
     {
         await DavLocks.RequireAsync(call, call.Name);
@@ -114,7 +115,6 @@ internal static class DavTrees
             ).ToAsyncEnumerable()
         );
 
-    /// <returns>What is at the source, where it goes, and what is there.</returns>
     private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call)
     {
         var to = await UnicodeNames.ResolveAsync(call, DavHeaders.Destination(call.Request));
@@ -142,7 +142,7 @@ internal static class DavTrees
     private static bool Overlap(string one, string other) =>
         NamespaceCall.IsWithin(one, other) || NamespaceCall.IsWithin(other, one);
 
-    /// <summary>A file replaces a file in one step. Anything else is removed once the source may move.</summary>
+    /// <summary>Replaces a file with a file atomically. Other targets are removed after a trial move.</summary>
     private static async Task MoveOverAsync(NamespaceCall call, string to)
     {
         await DavLocks.RequireAsync(call, to);
@@ -163,7 +163,7 @@ internal static class DavTrees
         }
     }
 
-    /// <param name="goes">Its name must become free. Otherwise only what is in it is replaced.</param>
+    /// <summary>Checks that a target can be removed or, if <c>goes</c> is false, only emptied.</summary>
     private static async Task RequireRemovableAsync(NamespaceCall call, string path, bool goes)
     {
         await DavLocks.RequireAsync(call, path);
@@ -197,7 +197,7 @@ internal static class DavTrees
         }
     }
 
-    /// <summary>No destination is removed for a source that the caller can't read.</summary>
+    /// <summary>Checks read access first, so that no destination is removed for an unreadable source.</summary>
     private static async Task RequireReadableAsync(NamespaceCall call, Entry source)
     {
         if (source.Kind == EntryKind.Directory)
@@ -207,8 +207,8 @@ internal static class DavTrees
     }
 
     /// <summary>
-    /// Copies over what is there, so that each file of the target has its old or its new contents at any time. What the
-    /// source lacks is removed last. Links are copied as links.
+    /// Copies over the target, so that each of its files always has either its old or its new contents. Entries that
+    /// the source lacks are removed last. Links are copied as links.
     /// </summary>
     private static async Task CopyAsync(
         NamespaceCall call,

@@ -7,12 +7,12 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Eos.Host.Http;
 
-/// <summary>Reads and writes the bodies of WebDAV.</summary>
+/// <summary>Reads and writes WebDAV XML bodies.</summary>
 internal static class DavXml
 {
     public const int MaxBytes = 256 << 10;
 
-    /// <summary>Elements and attributes. With the length of their names, they bound the text of a body.</summary>
+    /// <summary>The max number of elements and attributes. With the name limit, it bounds a body's text.</summary>
     public const int MaxNodes = 4096;
 
     private static readonly XmlWriterSettings Writing = new()
@@ -21,12 +21,12 @@ internal static class DavXml
         NewLineHandling = NewLineHandling.Entitize,
     };
 
-    /// <summary>No field: a namespace keeps every name that was read in it, for as long as it lives.</summary>
+    /// <summary>The <c>DAV:</c> namespace. Not a field, which would retain every name ever parsed in it.</summary>
     public static XNamespace Dav => "DAV:";
 
-    /// <summary>The root of a request's body, which must have that name. Null: there is no body.</summary>
-    /// <remarks>Look at the path first, so that nothing is parsed for a caller who may not.</remarks>
-    /// <exception cref="EosException">EINVAL, EFBIG, EAGAIN.</exception>
+    /// <summary>Returns the body's root element, which must have the given name, or null without a body.</summary>
+    /// <remarks>Check access to the path first, so that nothing is parsed for an unauthorized caller.</remarks>
+    /// <exception cref="EosException">EINVAL, EFBIG or EAGAIN.</exception>
     public static async Task<XElement?> ReadAsync(NamespaceCall call, string root)
     {
         var bytes = await BufferedBody.ReadAsync(call.Http, call.Client, MaxBytes);
@@ -37,10 +37,10 @@ internal static class DavXml
         return element.Name == Dav + root ? element : throw new EosException(Errno.Invalid, $"the body is no {root}");
     }
 
-    /// <exception cref="EosException">EINVAL.</exception>
+    /// <summary>Parses XML. Fails with EINVAL if it is malformed or too large.</summary>
     public static XElement Parse(byte[] bytes) => LimitedXml.Parse(bytes, MaxNodes, Errno.Invalid);
 
-    /// <summary>An element from an attribute, which users can set to anything. Null: it is none.</summary>
+    /// <summary>Parses an attribute's value, which users can set to anything. Returns null if it is not XML.</summary>
     public static XElement? ParseStored(string text)
     {
         try
@@ -61,13 +61,13 @@ internal static class DavXml
         return text.ToString();
     }
 
-    /// <summary>A name may have characters that XML has not.</summary>
+    /// <summary>Replaces the characters that file names allow but XML does not.</summary>
     public static string Printable(string text) =>
         string.Concat(text.Select(c => XmlConvert.IsXmlChar(c) || char.IsSurrogate(c) ? c : '\uFFFD'));
 
     public static XElement Href(string path) => new(Dav + "href", HttpUrl.Escape(path));
 
-    /// <summary>What is said of one resource: its properties, grouped by status.</summary>
+    /// <summary>Builds the <c>response</c> element for one resource, with its properties grouped by status.</summary>
     public static XElement Response(string path, IEnumerable<(int Status, XElement Property)> properties) =>
         new(
             Dav + "response",
@@ -79,7 +79,7 @@ internal static class DavXml
                 .DefaultIfEmpty(PropertiesWith(StatusCodes.Status200OK, []))
         );
 
-    /// <summary>Answers with a root and its children, as they come.</summary>
+    /// <summary>Sends a root element, streaming its children as they are produced.</summary>
     public static async Task AnswerAsync(
         NamespaceCall call,
         int status,
@@ -88,13 +88,13 @@ internal static class DavXml
     )
     {
         await using var next = children.GetAsyncEnumerator(call.Cancel);
-        var more = await next.MoveNextAsync(); // a refusal comes before anything is sent
+        var more = await next.MoveNextAsync(); // Surface errors before anything is sent.
         call.Response.StatusCode = status;
         call.Response.ContentType = "application/xml; charset=utf-8";
         var text = new StringBuilder($"<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<D:{root} xmlns:D=\"DAV:\">\n");
         for (; more; more = await next.MoveNextAsync())
         {
-            next.Current.SetAttributeValue(XNamespace.Xmlns + "D", Dav.NamespaceName); // Windows needs a prefix
+            next.Current.SetAttributeValue(XNamespace.Xmlns + "D", Dav.NamespaceName); // Windows needs a prefix.
             text.Append(TextOf(next.Current)).Append('\n');
             if (text.Length < MaxBytes)
                 continue;

@@ -11,16 +11,16 @@ using static Eos.Host.Http.DavXml;
 
 namespace Eos.Host.Http;
 
-/// <summary>Properties that clients store. Each is an attribute `user.dav.NAME`, whose value is its element.</summary>
+/// <summary>Handles client-defined properties, each stored as XML in an attribute <c>user.dav.NAME</c>.</summary>
 internal static class DeadProperties
 {
-    /// <summary>Of those in `DAV:`, the only ones that are the client's.</summary>
+    /// <summary>The only properties in the <c>DAV:</c> namespace that clients may set.</summary>
     private static readonly string[] Writable = ["displayname", "getcontentlanguage"];
 
-    /// <summary>Sets the modification time for ownCloud's clients, and is not stored.</summary>
+    /// <summary>The property with which ownCloud clients set the modification time. It is not stored.</summary>
     private static XName LastModified => Dav + "lastmodified";
 
-    /// <summary>Sets the modification time for Windows, and is also stored.</summary>
+    /// <summary>The property with which Windows sets the modification time. It is also stored.</summary>
     private static XName Win32LastModified => "{urn:schemas-microsoft-com:}Win32LastModifiedTime";
 
     public static IEnumerable<XElement> In(IReadOnlyDictionary<string, string> attributes) =>
@@ -30,7 +30,7 @@ internal static class DeadProperties
         where property is not null && KeyOf(property.Name) == attribute.Key && !IsProtected(property.Name)
         select property;
 
-    /// <summary>PROPPATCH: all of its changes are made, or none.</summary>
+    /// <summary>Handles PROPPATCH. If any change is rejected, none is applied.</summary>
     public static async Task PatchAsync(NamespaceCall call)
     {
         await call.Client.StatStoredAsync(call.Name, call.Cancel);
@@ -64,7 +64,7 @@ internal static class DeadProperties
             ?? (isRefused ? StatusCodes.Status424FailedDependency : StatusCodes.Status200OK);
     }
 
-    /// <summary>Gives a copy the properties of its source, in place of those that it has.</summary>
+    /// <summary>Replaces the properties of a copy with those of its source.</summary>
     public static async Task CopyAsync(NamespaceCall call, string from, string to)
     {
         var changes = new Dictionary<string, string>();
@@ -76,7 +76,7 @@ internal static class DeadProperties
             await call.Client.SetAttributesAsync(to, changes, cancel: call.Cancel);
     }
 
-    /// <summary>Returns the status of a change that is refused, or null. A change without a value removes.</summary>
+    /// <summary>Returns the error status for a rejected change, or null. A null value removes the property.</summary>
     private static int? Validate(XName name, XElement? value)
     {
         if (name == LastModified && value is not null)
@@ -100,7 +100,7 @@ internal static class DeadProperties
             );
     }
 
-    /// <summary>Reads seconds since 1970 or an HTTP date. Null: it is neither, or is out of range.</summary>
+    /// <summary>Parses Unix seconds or an HTTP date. Returns null if the value is invalid or out of range.</summary>
     private static Instant? ParseTime(XElement property)
     {
         const long nanosecondsPerSecond = 1_000_000_000;
@@ -117,7 +117,7 @@ internal static class DeadProperties
 
     private static string KeyOf(XName name) => DavRules.PropertyPrefix + Uri.EscapeDataString(name.ToString());
 
-    /// <summary>The language of an element around it is part of a property's value.</summary>
+    /// <summary>Copies the inherited <c>xml:lang</c> to the property, since it is part of the value.</summary>
     private static XElement WithLanguage(XElement property)
     {
         var language = XNamespace.Xml + "lang";

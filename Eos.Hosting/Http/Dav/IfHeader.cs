@@ -4,15 +4,15 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// `If` of WebDAV (RFC 4918, section 10.4): it holds if all conditions of any of its lists do. It also submits the
-/// lock tokens in it.
+/// The WebDAV <c>If</c> header (RFC 4918, section 10.4). It is satisfied if all conditions of any one list are. It also
+/// submits the lock tokens that it contains.
 /// </summary>
 internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
 {
-    /// <summary>Each list may cost requests to the gateway.</summary>
+    /// <summary>The max number of lists, since each may cost requests to the gateway.</summary>
     public const int MaxLists = 64;
 
-    /// <summary>With blanks between.</summary>
+    /// <summary>The ids of the submitted locks, separated by spaces.</summary>
     public string LockIds =>
         string.Join(
             ' ',
@@ -24,7 +24,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
                 .Distinct()
         );
 
-    /// <exception cref="EosException">EINVAL.</exception>
+    /// <summary>Parses the header. Fails with EINVAL if it is malformed or too long.</summary>
     public static IfHeader Parse(string header)
     {
         var lists = ImmutableArray.CreateBuilder<List>();
@@ -43,7 +43,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
         return new IfHeader(lists.ToImmutable());
     }
 
-    /// <summary>Up to the parenthesis that closes them, which is taken too.</summary>
+    /// <summary>Reads the conditions of one list, including the closing parenthesis.</summary>
     private static ImmutableArray<Condition> ReadConditions(ref ReadOnlySpan<char> rest)
     {
         var conditions = ImmutableArray.CreateBuilder<Condition>();
@@ -62,7 +62,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
         return conditions.ToImmutable();
     }
 
-    /// <summary>What stands between the first character and the closing one.</summary>
+    /// <summary>Consumes a delimited value and returns the text between the delimiters.</summary>
     private static string Take(ref ReadOnlySpan<char> rest, char closing)
     {
         var end = rest.IndexOf(closing);
@@ -74,16 +74,16 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
     private static EosException Malformed() =>
         new(Errno.Invalid, $"the If header is malformed, or has more than {MaxLists} lists");
 
-    /// <param name="Path">What the conditions are about; null: the path of the request.</param>
+    /// <summary>A list of conditions on the resource at <c>Path</c>, or on the request path if null.</summary>
     internal sealed record List(string? Path, ImmutableArray<Condition> Conditions)
     {
-        /// <param name="tag">The entity tag of what is at the path; null: it has none.</param>
+        /// <summary>Checks all conditions against the resource's entity tag (null if none) and its locks.</summary>
         public bool Holds(string? tag, IReadOnlyCollection<string> lockIds) =>
             Conditions.All(one =>
                 one.IsNot != (one.IsTag ? one.Value == tag : lockIds.Contains(DavHeaders.LockIdOf(one.Value)))
             );
     }
 
-    /// <param name="IsTag">The value is an entity tag; else a lock token.</param>
+    /// <summary>A condition on an entity tag if <c>IsTag</c> is set, otherwise on a lock token.</summary>
     internal sealed record Condition(bool IsNot, bool IsTag, string Value);
 }

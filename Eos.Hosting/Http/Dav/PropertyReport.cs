@@ -10,12 +10,12 @@ using static Eos.Host.Http.DavXml;
 
 namespace Eos.Host.Http;
 
-/// <summary>PROPFIND: the properties of an entry, and with depth 1 of a directory's entries.</summary>
-/// <param name="named">The properties that are asked for; null: all.</param>
-/// <param name="onlyNames">Without their values.</param>
+/// <summary>Handles PROPFIND for an entry and, with depth 1, for a directory's entries.</summary>
+/// <param name="named">The requested properties, or null for all.</param>
+/// <param name="onlyNames">Whether to omit the values.</param>
 internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? named, bool onlyNames)
 {
-    /// <summary>Each is answered for each entry.</summary>
+    /// <summary>The max number of requested properties, since each is returned for every entry.</summary>
     public const int MaxNamed = 256;
 
     private ulong? _free;
@@ -27,7 +27,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
 
     private static XName Free => Dav + "quota-available-bytes";
 
-    /// <summary>Attributes cost a request for each entry that has any.</summary>
+    /// <summary>Whether attributes must be read, which costs a request for each entry that has any.</summary>
     private bool NeedsAttributes =>
         named is null
         || named.Any(name =>
@@ -133,7 +133,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         static XElement Supported(string scope) => new(Dav + "lockentry", DavLocks.Kind(scope));
     }
 
-    /// <summary>Properties that `allprop` leaves out.</summary>
+    /// <summary>Returns the properties that <c>allprop</c> omits.</summary>
     private IEnumerable<XElement> OnRequest(Entry entry)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
@@ -145,7 +145,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
             yield return new(Free, free);
     }
 
-    /// <summary>Null: the caller may not know it.</summary>
+    /// <summary>Returns the free space in bytes, or null if the caller may not read it.</summary>
     private async Task<ulong?> FindFreeAsync()
     {
         try
@@ -160,7 +160,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         }
     }
 
-    /// <summary>WebDAV has no links: one is shown as what it leads to. Null: that is nothing for this caller.</summary>
+    /// <summary>Resolves a link, as WebDAV has none. Returns null if its target is missing or inaccessible.</summary>
     private async Task<Entry?> FollowAsync(string path)
     {
         try

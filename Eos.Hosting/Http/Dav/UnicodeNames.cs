@@ -4,12 +4,12 @@ using ADRaffy.ENSNormalize;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// macOS sends `ü` as `u` and a mark, other systems as one character. At the ports of WebDAV, a name that does not
-/// exist stands for the one that does in the other form. .NET normalizes only with ICU, which nodes do not load.
+/// On WebDAV ports, resolves a missing name to an existing one in another Unicode normalization form, since macOS sends
+/// <c>ü</c> as <c>u</c> plus a combining mark. .NET's own normalization needs ICU, which nodes do not load.
 /// </summary>
 internal static class UnicodeNames
 {
-    /// <summary>The path with each name as it is stored. Names that exist in no form stay as they are.</summary>
+    /// <summary>Returns the path with each name in its stored form. Names that do not exist are unchanged.</summary>
     public static async ValueTask<string> ResolveAsync(NamespaceCall call, string path)
     {
         if (!call.IsDav || Ascii.IsValid(path) || await call.FindAsync(NamespaceCall.Bare(path)) is not null)

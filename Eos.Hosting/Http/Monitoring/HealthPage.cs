@@ -13,7 +13,7 @@ public sealed record Health(
     IReadOnlyList<KeyValuePair<string, string>> Parts
 );
 
-/// <summary>`/health`: JSON; 200 when the node is up, else 503.</summary>
+/// <summary>Serves <c>/health</c> as JSON, with status 200 if the node is up and 503 otherwise.</summary>
 internal static class HealthPage
 {
     public static Task AnswerAsync(HttpContext http, Health health)

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>Counts and traces requests: how many, how long, how they ended, how many run now.</summary>
+/// <summary>Records metrics and traces for HTTP requests: count, duration, status and active requests.</summary>
 internal sealed class HttpMeter : IDisposable
 {
     private static readonly FrozenSet<string> Methods =
@@ -30,7 +30,7 @@ internal sealed class HttpMeter : IDisposable
         _active = _meter.CreateUpDownCounter<long>("eos_http_requests_active", null, "HTTP requests being served");
     }
 
-    /// <summary>Starts to measure one request; disposing ends it.</summary>
+    /// <summary>Starts measuring a request. Dispose the result when the request ends.</summary>
     public Measured Begin(string port, HttpContext http)
     {
         _active.Add(1, new KeyValuePair<string, object?>("port", port));
@@ -45,7 +45,7 @@ internal sealed class HttpMeter : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    /// <summary>A redirection has its span in the query, because clients pass on no headers of an answer.</summary>
+    /// <summary>Starts a span. Redirects pass the parent in the query, as clients drop response headers.</summary>
     private static Activity? Trace(string port, HttpRequest request)
     {
         var parent = request.Query[Traces.ParentKey].FirstOrDefault() ?? request.Headers.TraceParent.FirstOrDefault();
@@ -55,7 +55,7 @@ internal sealed class HttpMeter : IDisposable
             .SetTag("url.path", request.Path.Value);
     }
 
-    /// <summary>Each method is a series for ever, and a client can make up any number.</summary>
+    /// <summary>Maps unknown methods to <c>_OTHER</c>, so clients can't create unlimited metric series.</summary>
     private static string MethodOf(HttpRequest request) => Methods.Contains(request.Method) ? request.Method : "_OTHER";
 
     private void End(string port, HttpContext http, long began)

@@ -5,10 +5,10 @@ using OpenTelemetry.Metrics;
 
 namespace Eos.Host.Http;
 
-/// <summary>`/metrics`: all meters named Eos… and Akka…, as OpenTelemetry collects them.</summary>
+/// <summary>Serves <c>/metrics</c>: all meters named Eos… and Akka…, collected by OpenTelemetry.</summary>
 internal sealed class MetricsPage : IDisposable
 {
-    /// <summary>Of one metric. The exporter takes the memory for all of them at once.</summary>
+    /// <summary>The max number of series per metric. The exporter allocates memory for all of them up front.</summary>
     private const int DefaultSeries = 40,
         ManySeries = 1000;
 
@@ -30,7 +30,7 @@ internal sealed class MetricsPage : IDisposable
         60,
     ];
 
-    /// <summary>Their series are by method and status, by node, or by space.</summary>
+    /// <summary>The prefixes of the metrics that have a series per method and status, node, or space.</summary>
     private static readonly string[] WithManySeries = ["eos_http_request", "eos_node_", "eos_space_"];
 
     private readonly MeterProvider _provider;
@@ -47,9 +47,7 @@ internal sealed class MetricsPage : IDisposable
             .Build();
     }
 
-    /// <summary>
-    /// Always in the text format 0.0.4, because OpenMetrics demands units in names.
-    /// </summary>
+    /// <summary>Sends the metrics in text format 0.0.4, because OpenMetrics requires units in names.</summary>
     public Task AnswerAsync(HttpContext http)
     {
         http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
@@ -60,7 +58,7 @@ internal sealed class MetricsPage : IDisposable
 
     public void Dispose() => _provider.Dispose();
 
-    /// <summary>Released names have no unit at their end, and those of counters have `_total`.</summary>
+    /// <summary>Preserves the released metric names: no unit suffix, and <c>_total</c> for counters.</summary>
     private static MetricStreamConfiguration ViewOf(Instrument instrument)
     {
         var kind = instrument.GetType().GetGenericTypeDefinition();

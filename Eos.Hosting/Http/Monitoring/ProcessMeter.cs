@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 
 namespace Eos.Host.Http;
 
-/// <summary>The figures of this process, under the names that Prometheus's own clients give them.</summary>
+/// <summary>Process metrics, with the names that the official Prometheus clients use.</summary>
 internal static class ProcessMeter
 {
     public static readonly Meter Meter = new("Eos.Process");

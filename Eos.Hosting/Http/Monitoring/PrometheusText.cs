@@ -7,13 +7,12 @@ using OpenTelemetry.Metrics;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Writes metrics in Prometheus's text format 0.0.4. OpenTelemetry's own exporter has only prerelease versions, on
-/// which
-/// a released package cannot depend.
+/// Writes metrics in the Prometheus text format 0.0.4. OpenTelemetry's own exporter has only prerelease versions, which
+/// a released package cannot depend on.
 /// </summary>
 internal sealed partial class PrometheusText : BaseExporter<Metric>
 {
-    /// <summary>The page of the last export.</summary>
+    /// <summary>The text produced by the last export.</summary>
     public string Page { get; private set; } = "";
 
     public override ExportResult Export(in Batch<Metric> batch)

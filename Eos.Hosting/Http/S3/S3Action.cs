@@ -4,18 +4,18 @@ using Eos.Identity;
 
 namespace Eos.Host.Http;
 
-/// <summary>What a request does, by the names that policies have for it without `s3:`.</summary>
-/// <param name="Key">Null: it is about the bucket.</param>
+/// <summary>The action of a request, named as in bucket policies but without the <c>s3:</c> prefix.</summary>
+/// <param name="Key">The object key, or null for a bucket action.</param>
 internal sealed record S3Action(string Name, string? Key)
 {
-    /// <summary>The fields of a form, which stand for the headers. Null: those of the request count.</summary>
+    /// <summary>The form fields that replace the headers, or null to use the request's headers.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     private bool IsReading =>
         Name.StartsWith("Get", StringComparison.Ordinal) || Name.StartsWith("List", StringComparison.Ordinal);
 
-    /// <summary>The action of a request that has a route.</summary>
-    /// <param name="part">Its subresource.</param>
+    /// <summary>Returns the action of a request that matched a route.</summary>
+    /// <param name="part">The subresource in the query.</param>
     public static S3Action Of(S3Request request, string part)
     {
         var verb = request.Method switch
@@ -49,7 +49,7 @@ internal sealed record S3Action(string Name, string? Key)
                     one.Key.StartsWith("x-amz-", StringComparison.Ordinal)
                     && !one.Key.StartsWith("x-amz-meta-", StringComparison.Ordinal)
                 )
-                // The source has many spellings, and a Deny must match all of them.
+                // Normalize the copy source: it has many spellings, and a Deny must match all of them.
                 .Select(one =>
                     (
                         $"s3:{one.Key}",
@@ -73,7 +73,7 @@ internal sealed record S3Action(string Name, string? Key)
         );
     }
 
-    /// <summary>A key that is limited to a bucket shares nothing, and with a prefix it changes no setting.</summary>
+    /// <summary>Checks an access key's scope. Bucket scopes cannot share; prefix scopes cannot edit settings.</summary>
     public bool IsWithin(KeyScope scope, S3Call call)
     {
         if (scope.IsReadOnly && !IsReading)
@@ -129,7 +129,7 @@ internal sealed record S3Action(string Name, string? Key)
     private static string Capitalized(string name) =>
         name.Length == 0 ? "" : char.ToUpperInvariant(name[0]) + name[1..];
 
-    /// <summary>What a request does besides, by its headers.</summary>
+    /// <summary>Returns the additional actions that the request's headers imply.</summary>
     private IEnumerable<string> ImpliedBy(IReadOnlyDictionary<string, string> headers)
     {
         if (

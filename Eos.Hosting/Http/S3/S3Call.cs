@@ -11,8 +11,8 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>What all requests at the ports of S3 share.</summary>
-/// <param name="NeedsTls">This node moves contents by TLS only.</param>
+/// <summary>The dependencies shared by all S3 requests.</summary>
+/// <param name="NeedsTls">Whether this node transfers file contents only over TLS.</param>
 internal sealed record S3Parts(
     S3Settings Settings,
     Func<EosClient> Node,
@@ -21,16 +21,16 @@ internal sealed record S3Parts(
     IClock Clock
 )
 {
-    /// <summary>Gives this node's data server; null: it has none.</summary>
+    /// <summary>A function that returns this node's data server, or null if it has none.</summary>
     public Func<LocalContents?> Local { get; init; } = () => null;
 
     public OwnerNames Names { get; init; } = new();
 
-    /// <summary>Root's, for what is read before the caller is known.</summary>
+    /// <summary>A client with root rights, for reads before the caller is authenticated.</summary>
     public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
 
-    /// <param name="user">Null: nobody.</param>
-    /// <param name="grant">It takes a ticket, which an anonymous caller then gets as nobody.</param>
+    /// <param name="user">The caller, or null if anonymous.</param>
+    /// <param name="grant">The grant to use; an anonymous caller then gets a ticket as nobody.</param>
     public EosClient ClientFor(HttpContext http, Owner? user, GrantQuery? grant = null) =>
         Callers.ClientFor(
             Node(),
@@ -48,13 +48,13 @@ internal sealed record S3Parts(
         );
 }
 
-/// <summary>A directory as a bucket.</summary>
+/// <summary>A directory exposed as an S3 bucket.</summary>
 internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
 {
-    /// <summary>Its path is a symbolic link to the directory.</summary>
+    /// <summary>Whether the bucket's path is a symbolic link to the directory.</summary>
     public bool IsLink { get; init; }
 
-    /// <summary>It is among the <see cref="KnownBuckets"/>, and may have changed.</summary>
+    /// <summary>Whether the bucket came from <see cref="KnownBuckets"/> and may be out of date.</summary>
     public bool IsGuess { get; init; }
 
     public Owner Owner => Record.Owner;
@@ -65,14 +65,14 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
 
     public GrantList Grants => GrantList.Parse(this[BucketSettings.GrantsKey], Owner.Uid);
 
-    /// <summary>Names it also when a link to it is changed.</summary>
+    /// <summary>The directory's id as a path, which stays valid if a link to it is changed.</summary>
     public string Number => $"cid:{Record.Id.Value}";
 
     public string? this[string attribute] => Record.Attributes.GetValueOrDefault(attribute);
 
     public KeyAddress At(string key) => new(Path, Record.Id, key);
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Looks up a bucket by name. Returns null if it does not exist.</summary>
     public static async Task<Bucket?> FindAsync(S3Parts parts, string name, CancellationToken cancel)
     {
         if (Namespace.EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
@@ -98,8 +98,8 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     public static S3Error Missing() => new(404, "NoSuchBucket", "there is no such bucket");
 
     /// <summary>
-    /// Grants lend the permissions of the directory's owner, so only he makes a bucket of it, or root, by a path
-    /// without further links.
+    /// Resolves a bucket link. Grants lend the directory owner's permissions, so the link must belong to that owner, or
+    /// belong to root and have no further links in its target.
     /// </summary>
     private static async Task<DirectoryRecord?> FollowAsync(
         EosClient root,
@@ -118,25 +118,25 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     }
 }
 
-/// <summary>One request of S3 whose caller is known.</summary>
-/// <param name="Signer">Null: it is not signed.</param>
+/// <summary>An S3 request with its authenticated caller.</summary>
+/// <param name="Signer">The signer, or null for an anonymous request.</param>
 internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts, Signer? Signer, UserBook Users)
 {
-    /// <summary>The bucket that the request names; null: there is none.</summary>
+    /// <summary>The bucket that the request names, or null if there is none.</summary>
     public Bucket? Named { get; init; }
 
     public Bucket Bucket => Named ?? throw Bucket.Missing();
 
-    /// <summary>Acts for the caller, with the rights that every protocol and the bucket's policy give him.</summary>
+    /// <summary>A client with the caller's normal permissions plus those from the bucket policy.</summary>
     public EosClient Client =>
         Named is { HasPolicy: true } bucket
             ? ClientFor(bucket, new GrantQuery(bucket.At(""), default, null) { IsPolicyOnly = true })
             : Parts.ClientFor(Http, Signer?.Key.User);
 
-    /// <summary>What the request does.</summary>
+    /// <summary>The policy action that the request performs.</summary>
     public S3Action Action { get; private init; } = new("", null);
 
-    /// <summary>Null: nobody.</summary>
+    /// <summary>The caller's uid, or null for an anonymous request.</summary>
     public uint? Uid => Signer?.Key.Uid;
 
     public uint UidOrNobody => Uid ?? VirtualIdentity.NobodyId;
@@ -147,9 +147,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public DateTimeOffset Now => Parts.Clock.Now.ToDateTimeOffset();
 
-    /// <summary>
-    /// Whether the bucket's policy allows the request. The gateway decides; this tells whose a new object will be.
-    /// </summary>
+    /// <summary>Whether the bucket policy allows the request. Decides only a new object's owner, not access.</summary>
     public bool IsAllowedByPolicy =>
         BucketPolicy
             .Of(Bucket.Record)
@@ -162,7 +160,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
                 Action.ToRequest(this)
             ) == PolicyEffect.Allow;
 
-    /// <summary>This request, or a part of it, as an action that the caller's key covers.</summary>
+    /// <summary>Returns this call with the given action. Throws if the access key's scope excludes it.</summary>
     public S3Call For(S3Action action) =>
         Signer is null || action.IsWithin(Signer.Key.Scope, this)
             ? this with
@@ -171,7 +169,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
             }
             : throw S3Error.Denied($"the key is limited to: {Signer.Key.Scope}");
 
-    /// <summary>Refuses who neither owns the bucket, nor is allowed by its policy or by that grant.</summary>
+    /// <summary>Rejects the caller unless ownership, the bucket policy or the given grant allows access.</summary>
     public async Task RequireOwnerAsync(S3Right? right = null)
     {
         if (Owns(Bucket.Owner) && !Bucket.HasPolicy)
@@ -182,11 +180,11 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public bool Owns(Owner owner) => Uid == 0 || Uid == owner.Uid;
 
-    /// <summary>Whether the owner has granted that to the caller.</summary>
+    /// <summary>Checks whether the bucket's ACL grants a right to a caller other than the owner.</summary>
     public bool IsGranted(Bucket bucket, S3Right right) =>
         !Owns(bucket.Owner) && GrantRules.Allow(Uid, right, bucket.Record);
 
-    /// <summary>For requests that this grant of the bucket allows.</summary>
+    /// <summary>Returns a client that can use the given grant of the bucket's ACL.</summary>
     public EosClient ClientFor(S3Right right) => ClientFor(Bucket, new GrantQuery(Bucket.At(""), right, null));
 
     public EosClient ClientFor(Bucket bucket, GrantQuery grant) =>
@@ -198,7 +196,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
                 : grant
         );
 
-    /// <summary>Refuses a caller who can reach no key of the bucket to change it, before his body is read.</summary>
+    /// <summary>Rejects a caller who cannot change any key in the bucket, before the body is read.</summary>
     public async Task RequireEntryAsync()
     {
         if (Owns(Bucket.Owner) || Bucket.HasPolicy || IsGranted(Bucket, S3Right.WRITE))
@@ -207,7 +205,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
         await Client.AskAsync<Status>(head => new MountProtocol.Look(head, path, MountProtocol.Rights.Enter), Cancel);
     }
 
-    /// <summary>The body, checked against all that is said of it.</summary>
+    /// <summary>Opens the body as a stream that verifies its declared length, checksums and signatures.</summary>
     public Payload OpenBody(PayloadTerms terms)
     {
         var hash = Request.Header("x-amz-content-sha256") ?? SignatureV4.Unsigned;
@@ -233,11 +231,11 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
             throw S3Error.Denied("this node moves contents by TLS only");
     }
 
-    /// <summary>The id of a user is his uid.</summary>
+    /// <summary>Creates the XML element for a user, with the uid as the S3 user id.</summary>
     public XElement UserXml(string name, uint uid) =>
         new(name, new XElement("ID", uid), new XElement("DisplayName", Users.User(uid)));
 
-    /// <summary>Nothing where the answer has begun.</summary>
+    /// <summary>Sets a header, unless the value is null or the response has started.</summary>
     public void SetHeader(string name, string? value)
     {
         if (value is not null && !Response.HasStarted)

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>The ports of S3: finds out who asks about which bucket, and answers refusals.</summary>
+/// <summary>Serves the S3 ports: resolves the bucket, authenticates the caller and sends error responses.</summary>
 internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
 {
     private const string RequestId = "x-amz-request-id";
@@ -22,7 +22,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         using var measured = meter.Begin("s3", http);
         http.Response.Headers[RequestId] = RandomNumberGenerator.GetHexString(16);
 
-        // No "100 Continue" precedes the answer to an empty body, and botocore then misreads the next answer.
+        // No "100 Continue" precedes the response to an empty body, so botocore would misread the next one.
         if (http.Request is { ContentLength: 0, Headers.Expect.Count: > 0 })
             http.Response.Headers.Connection = "close";
         try
@@ -31,7 +31,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
-            http.Abort(); // nobody is there to be answered
+            http.Abort(); // The client has disconnected.
         }
         catch (Exception failure) when (Explain(failure) is { } error)
         {
@@ -73,7 +73,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
             }
             catch (StaleBucketException)
             {
-                // nothing of the answer is written yet
+                // No response has been written yet, so retry with a fresh lookup.
             }
         }
 
@@ -84,7 +84,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
             await ServeAsync(http, request, bucket);
     }
 
-    /// <summary>What `mc ready` and the probes of charts for MinIO ask. The answer is 200, or 503.</summary>
+    /// <summary>Checks for the MinIO health probes of <c>mc ready</c> and Helm charts, which get 200 or 503.</summary>
     private static bool IsHealthCheck(S3Request request) =>
         request
             is {
@@ -153,6 +153,6 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         foreach (var (name, value) in error.Headers)
             headers[name] = value;
         if (http.Request.Headers.Expect.Count > 0)
-            headers.Connection = "close"; // its body may never come
+            headers.Connection = "close"; // The request body may never arrive.
     }
 }

@@ -9,7 +9,7 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
 
     public string Code => code;
 
-    /// <summary>Further headers of the answer.</summary>
+    /// <summary>Additional response headers.</summary>
     public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
 
     public static S3Error Denied(string text) => new(403, "AccessDenied", text);

@@ -3,13 +3,13 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>What a request of S3 says before its body. Pure.</summary>
+/// <summary>The parsed method, target and headers of an S3 request. Performs no I/O.</summary>
 internal sealed class S3Request
 {
     private readonly Dictionary<string, string> _query = [];
 
-    /// <param name="target">As it was sent.</param>
-    /// <param name="headers">With the values of one name joined by commas.</param>
+    /// <param name="target">The raw request target.</param>
+    /// <param name="headers">The headers, with repeated values joined by commas.</param>
     /// <exception cref="S3Error">The target is not valid.</exception>
     public S3Request(
         string method,
@@ -49,24 +49,24 @@ internal sealed class S3Request
 
     public string Path { get; }
 
-    /// <summary>Null: the path begins with the bucket.</summary>
+    /// <summary>The bucket in the host name, or null for a path-style request.</summary>
     public string? BucketOfHost { get; }
 
-    /// <summary>Empty: none.</summary>
+    /// <summary>The bucket name, or empty if there is none.</summary>
     public string Bucket { get; }
 
-    /// <summary>Empty: none.</summary>
+    /// <summary>The object key, or empty if there is none.</summary>
     public string Key { get; }
 
-    /// <summary>The query, decoded. A value is null where there is no equals sign.</summary>
+    /// <summary>The decoded query parameters. The value is null if there is no equals sign.</summary>
     public IReadOnlyList<(string Name, string? Value)> Pairs { get; }
 
-    /// <summary>By names in lower case. Presigned URLs have those of S3 in their query.</summary>
+    /// <summary>The headers by lowercase name, including <c>x-amz-</c> parameters of a presigned URL.</summary>
     public Dictionary<string, string> Headers { get; } = [];
 
     public HashSet<string> HeadersOfQuery { get; } = [];
 
-    /// <summary>The version that is asked for; empty: the latest.</summary>
+    /// <summary>The requested version id, or empty for the latest version.</summary>
     public string Version =>
         Query("versionId") is "" ? throw S3Error.Argument("versionId is empty") : Query("versionId") ?? "";
 
@@ -78,10 +78,10 @@ internal sealed class S3Request
 
     public bool Has(string name) => _query.ContainsKey(name);
 
-    /// <summary>A number of the query, lowered to the limit, which is also what none means.</summary>
+    /// <summary>Returns a numeric query parameter capped at <c>max</c>, or <c>max</c> if it is missing.</summary>
     public int Limit(string name, int max) => (int)Math.Min(Number(Query(name), name) ?? max, max);
 
-    /// <summary>Null: there is no text.</summary>
+    /// <summary>Parses a non-negative integer. Returns null if the text is null.</summary>
     public static long? Number(string? text, string name)
     {
         if (text is null)

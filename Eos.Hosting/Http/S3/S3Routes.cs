@@ -2,12 +2,12 @@ using System.Collections.Frozen;
 
 namespace Eos.Host.Http;
 
-/// <summary>Who answers which method for which part of a bucket or object.</summary>
+/// <summary>Maps the method and subresource of a bucket or object request to its handler.</summary>
 internal static class S3Routes
 {
     private const string SessionToken = "x-amz-security-token";
 
-    /// <summary>Words of a query that name a part. Signatures of version 2 cover them.</summary>
+    /// <summary>The query parameters that select a subresource. Version 2 signatures cover them.</summary>
     public static readonly FrozenSet<string> Subresources = (
         "abac accelerate acl analytics annotation attributes cors delete encryption intelligent-tiering inventory "
         + "legal-hold lifecycle location logging metadataConfiguration metadataTable metrics notification object-lock "
@@ -17,7 +17,7 @@ internal static class S3Routes
         .Split(' ')
         .ToFrozenSet();
 
-    /// <summary>The beginnings of headers that ask for what is not there.</summary>
+    /// <summary>The prefixes of headers that request unsupported features.</summary>
     private static readonly string[] Unserved =
     [
         "x-amz-server-side-encryption",
@@ -29,7 +29,7 @@ internal static class S3Routes
         "x-amz-mfa",
     ];
 
-    /// <exception cref="S3Error">Nobody does.</exception>
+    /// <exception cref="S3Error">The request is not supported.</exception>
     public static Func<S3Call, Task> Find(S3Request request)
     {
         CheckHeaders(request.Headers);

@@ -7,15 +7,15 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>`eos.s3`.</summary>
-/// <param name="Domains">Names of this server before which a client may put that of a bucket.</param>
+/// <summary>The settings in <c>eos.s3</c>.</summary>
+/// <param name="Domains">The server's domain names for virtual-hosted-style bucket addressing.</param>
 internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> Domains)
 {
     private static readonly Lazy<S3Settings> Default = new(() => From(new Settings(Settings.Reference, "eos.s3")));
 
     public string Instance { get; init; } = "";
 
-    /// <summary>The directory that has the buckets.</summary>
+    /// <summary>The directory that contains the buckets.</summary>
     public string Buckets => ObjectNames.BucketsOf(Instance);
 
     public DefaultEndPoint Place(IPAddress address) => new(address, Port, "eos.s3.port", Default.Value.Port);

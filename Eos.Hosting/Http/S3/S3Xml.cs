@@ -8,13 +8,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>Reads and writes the bodies of S3. Elements have bare names here.</summary>
+/// <summary>Reads and writes S3 XML bodies. In memory, elements have no XML namespace.</summary>
 internal static class S3Xml
 {
-    /// <summary>Of a setting, which is stored as an attribute.</summary>
+    /// <summary>The max body size of a setting, which is stored as an attribute.</summary>
     public const int MaxSettingBytes = 64 << 10;
 
-    /// <summary>Of a list of keys or parts.</summary>
+    /// <summary>The max body size of a list of keys or parts.</summary>
     public const int MaxListBytes = 4 << 20;
 
     private const int MaxNodes = 100_000;
@@ -34,7 +34,7 @@ internal static class S3Xml
     public static async Task<XElement> ReadAsync(S3Call call, string root, int maxBytes = MaxSettingBytes) =>
         await ReadOptionalAsync(call, root, maxBytes) ?? throw S3Error.Malformed($"the body is no {root}");
 
-    /// <summary>Null: there is no body.</summary>
+    /// <summary>Reads the XML body, or returns null if it is empty.</summary>
     public static async Task<XElement?> ReadOptionalAsync(S3Call call, string root, int maxBytes = MaxSettingBytes)
     {
         var bytes = await ReadBytesAsync(call, maxBytes);
@@ -43,7 +43,7 @@ internal static class S3Xml
 
     public static async Task<byte[]> ReadBytesAsync(S3Call call, int maxBytes)
     {
-        // a checksum in the header of a completion is that of the object
+        // In CompleteMultipartUpload, a checksum header describes the object, not the body.
         var terms = PayloadTerms.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
         await using var body = call.OpenBody(terms with { MaxBytes = maxBytes });
         return await BufferedBody.ReadAsync(call.Http, body, maxBytes, () => Task.FromResult(call.UidOrNobody));
@@ -54,17 +54,17 @@ internal static class S3Xml
 
     public static string? Text(this XElement? parent, string name) => (string?)parent?.Element(name);
 
-    /// <summary>No element for no value.</summary>
+    /// <summary>Creates an element, or returns null if the value is null.</summary>
     public static XElement? Optional(string name, object? value) => value is null ? null : new XElement(name, value);
 
     public static string Date(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Has whole seconds, because sync tools compare it with the header Last-Modified.</summary>
+    /// <summary>Creates a date element in whole seconds, because sync tools compare it with Last-Modified.</summary>
     public static XElement Date(string name, Instant time) =>
         new(name, Date(DateTimeOffset.FromUnixTimeSeconds(time.Seconds)));
 
-    /// <summary>Where blanks have been sent before, only the document follows.</summary>
+    /// <summary>Writes an XML response, without the declaration if keep-alive data was already sent.</summary>
     public static async Task AnswerAsync(HttpResponse response, XElement root)
     {
         using var bytes = new MemoryStream();
@@ -81,8 +81,8 @@ internal static class S3Xml
     }
 
     /// <summary>
-    /// Work that takes long is answered 200 early and kept alive by blanks. Its failure then stands in the body, where
-    /// clients look for it.
+    /// Awaits slow work, sending status 200 early and then spaces to keep the connection alive. A later error is
+    /// reported in the body, where clients expect it.
     /// </summary>
     public static async Task<T> KeepAliveAsync<T>(S3Call call, Task<T> work)
     {

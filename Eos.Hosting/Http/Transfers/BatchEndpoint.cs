@@ -4,13 +4,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>POST of a <see cref="ReplicaBatch"/> at the data port.</summary>
+/// <summary>Handles the POST of a <see cref="ReplicaBatch"/> at the data port.</summary>
 internal static class BatchEndpoint
 {
     public static bool Serves(HttpRequest request) =>
         HttpMethods.IsPost(request.Method) && request.ContentType == ReplicaBatch.MediaType;
 
-    /// <exception cref="EosException">EINVAL: the body is no batch.</exception>
+    /// <exception cref="EosException">EINVAL: the body is not a valid batch.</exception>
     public static async Task RunAsync(HttpContext http, DataServer server)
     {
         if (http.Request.ContentLength is not (> 0 and <= ReplicaBatch.MaxBytes and var length))

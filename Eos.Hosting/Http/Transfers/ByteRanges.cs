@@ -3,10 +3,10 @@ using Eos.Transfers;
 
 namespace Eos.Host.Http;
 
-/// <summary>Reads the <c>Range</c> header (RFC 9110 section 14). Pure.</summary>
+/// <summary>Parses the <c>Range</c> header (RFC 9110, section 14).</summary>
 internal static class ByteRanges
 {
-    /// <summary>More parts than this are refused (416). It is what XRootD allows in one vector read.</summary>
+    /// <summary>The max number of ranges, as in an XRootD vector read. More are rejected with 416.</summary>
     public const int MaxParts = 1024;
 
     private const string Unit = "bytes=";
@@ -14,12 +14,12 @@ internal static class ByteRanges
     public static bool AreTooMany(string? header) => Split(header).Length > MaxParts;
 
     /// <summary>
-    /// Null: the header is absent, malformed or of another unit, so the whole file is meant. Empty: nothing of it lies
-    /// in the file (416).
+    /// Returns null for the whole file if the header is absent, malformed or not in bytes, and an empty list if no
+    /// range lies within the file (416).
     /// </summary>
     /// <remarks>
-    /// Bounded by the file's length and in the order asked for. Where they come to more than the file, those that
-    /// overlap are put together, so that nobody gets more bytes than there are.
+    /// Ranges are clipped to the file and kept in request order. If their total exceeds the file size, overlapping
+    /// ranges are merged so that the response is never larger than the file.
     /// </remarks>
     public static IReadOnlyList<ByteSpan>? Parse(string? header, long length)
     {
@@ -54,7 +54,7 @@ internal static class ByteRanges
         return spans.Sum(span => span.Length) > length ? Merge(spans) : spans;
     }
 
-    /// <summary>The parts of a header in bytes; none for any other.</summary>
+    /// <summary>Splits a <c>bytes=</c> header into its ranges. Returns none for any other header.</summary>
     private static string[] Split(string? header)
     {
         if (header is null || !header.StartsWith(Unit, StringComparison.OrdinalIgnoreCase))
@@ -76,7 +76,7 @@ internal static class ByteRanges
         return merged;
     }
 
-    /// <summary>Empty text is no number; false for anything that is neither empty nor decimal digits.</summary>
+    /// <summary>Parses decimal digits, or empty text as null. Returns false for anything else.</summary>
     private static bool TryNumber(string text, out long? number)
     {
         number = null;

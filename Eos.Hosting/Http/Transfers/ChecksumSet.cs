@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Computes, of the same bytes, a checksum of each type that a client has announced.</summary>
+/// <summary>Computes one checksum of the same data for each type that a client declared.</summary>
 internal sealed class ChecksumSet(IEnumerable<Checksum> announced) : IDisposable
 {
     private readonly List<ChecksumStream> _streams =
@@ -16,7 +16,7 @@ internal sealed class ChecksumSet(IEnumerable<Checksum> announced) : IDisposable
             stream.Append(bytes);
     }
 
-    /// <summary>The bytes end here.</summary>
+    /// <summary>Finishes the computation and returns the checksums by type.</summary>
     public Dictionary<ChecksumType, Checksum> Finish() =>
         _streams.ToDictionary(stream => stream.Type, stream => stream.FinishValue());
 

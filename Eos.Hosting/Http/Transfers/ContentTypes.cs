@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Stores and sends the Content-Type and Content-Encoding of a file, in the attributes that S3 uses. A file without a
-/// stored type has that of its extension.
+/// Stores and sends a file's Content-Type and Content-Encoding, using the same attributes as S3. If no type is stored,
+/// it is derived from the file extension.
 /// </summary>
 internal static class ContentTypes
 {
@@ -17,20 +17,20 @@ internal static class ContentTypes
     private const string TypeKey = "content-type",
         EncodingKey = "content-encoding";
 
-    /// <summary>A stored page may be served in the console's origin, and its URL may have a token.</summary>
+    /// <summary>The CSP for stored pages, which may share the console's origin and have a token in their URL.</summary>
     private const string Sandbox =
         "sandbox; default-src 'none'; img-src 'self' data:; media-src 'self'; style-src 'unsafe-inline'";
 
     private static readonly FileExtensionContentTypeProvider Extensions = new();
 
-    /// <summary>Null: the extension is unknown.</summary>
+    /// <summary>Returns the content type for the file extension, or null if it is unknown.</summary>
     public static string? Guess(string path) => Extensions.TryGetContentType(path, out var type) ? type : null;
 
-    /// <summary>Returns the type of a file with these attributes.</summary>
+    /// <summary>Returns the stored content type, or else one derived from the extension.</summary>
     public static string Find(string path, IReadOnlyDictionary<string, string> attributes) =>
         StoredOrGuessed(path, attributes.GetValueOrDefault(ObjectAttributes.ContentType, ""));
 
-    /// <summary>Adds the headers of an upload to its options, except those that clients send by default.</summary>
+    /// <summary>Adds an upload's content headers to its options, except values that clients send by default.</summary>
     public static ImmutableSortedDictionary<string, string> AddToOptions(
         ImmutableSortedDictionary<string, string> options,
         NamespaceCall call
@@ -58,19 +58,19 @@ internal static class ContentTypes
     public static void WriteFromQuery(HttpContext http) =>
         Write(http.Response, http.Request.Query[TypeKey].ToString(), http.Request.Query[EncodingKey].ToString());
 
-    /// <summary>Sets the headers for a file with these attributes.</summary>
+    /// <summary>Sets the content headers from a file's attributes.</summary>
     public static void Write(HttpResponse response, string path, IReadOnlyDictionary<string, string> attributes) =>
         Write(response, Find(path, attributes), attributes.GetValueOrDefault(ObjectAttributes.ContentEncoding, ""));
 
     private static void Write(HttpResponse response, string type, string encoding)
     {
-        // The console's policy allows all scripts of its origin.
+        // Never serve a script type: the console's CSP allows all scripts from its origin.
         var isScript = type.Contains("script", StringComparison.OrdinalIgnoreCase);
         response.ContentType = ObjectAttributes.IsHeaderValue(type) && !isScript ? type : Default;
         if (ObjectAttributes.IsHeaderValue(encoding))
             response.Headers.ContentEncoding = encoding;
 
-        // The PDF viewers of browsers have an origin of their own, and do not start in a sandbox.
+        // Browser PDF viewers have their own origin and do not start in a sandbox.
         if (response.ContentType is not (Default or "application/pdf"))
             response.Headers.ContentSecurityPolicy = Sandbox;
     }

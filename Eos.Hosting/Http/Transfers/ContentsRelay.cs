@@ -9,18 +9,16 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>
-/// Follows the redirection for a client that does not: passes its request on to the data port, and the answer back.
-/// </summary>
-/// <param name="local">Gives this node's data server; null: it has none.</param>
+/// <summary>Relays a request to a data port and the response back, for clients that cannot be redirected.</summary>
+/// <param name="local">Returns this node's data server, or null if it has none.</param>
 internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local) : IDisposable
 {
-    /// <summary>Data ports that may fail before a byte has moved.</summary>
+    /// <summary>The max number of data ports to try, as long as no data has been transferred.</summary>
     private const int MaxTries = 3;
 
     private const int BufferSize = 256 << 10;
 
-    /// <summary>Headers of one connection, and the client's credentials: the capability stands for those.</summary>
+    /// <summary>Hop-by-hop headers, and the client's credentials, which the capability replaces.</summary>
     private static readonly FrozenSet<string> NotPassedOn = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "Authorization",
@@ -39,8 +37,8 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
 
     private readonly HttpClient _http = DirectHttp.Client(timeout);
 
-    /// <param name="open">Asks the gateway for a place, but for these filesystems.</param>
-    /// <param name="queryFor">Gives further keys for the data port, each with its `&amp;`.</param>
+    /// <param name="open">Requests a location from the gateway, excluding the given filesystems.</param>
+    /// <param name="queryFor">Returns extra data port parameters, each starting with <c>&amp;</c>.</param>
     public async Task RunAsync(
         HttpContext http,
         Func<ImmutableArray<FsId>, Task<Redirect>> open,
@@ -90,7 +88,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         var url = query.Length == 0 ? to.Url : HttpUrl.With(to.Url, query[1..]);
         var request = PinnedTls.Request(new HttpMethod(http.Request.Method), url, to.ServerKeys);
         request.Content = body;
-        request.Headers.ExpectContinue = body is not null; // a refusal comes before the client sends its bytes
+        request.Headers.ExpectContinue = body is not null; // Get errors before the client sends its body.
         body?.Headers.Clear();
         foreach (var (name, values) in http.Request.Headers)
         {
@@ -99,7 +97,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
                 body?.Headers.TryAddWithoutValidation(name, [.. values]);
         }
 
-        // a server that stands still answers nothing, and takes nothing
+        // Time out if the server stalls and neither responds nor accepts data.
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         silence.CancelAfter(timeout);
         body?.Waits = isForServer => silence.CancelAfter(isForServer ? timeout : Timeout.InfiniteTimeSpan);
@@ -146,12 +144,12 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         }
     }
 
-    /// <summary>The client's bytes, which can be read once.</summary>
+    /// <summary>The client's request body, which can be read only once.</summary>
     private sealed class Body(HttpContext http) : HttpContent
     {
         public bool HasBegun { get; private set; }
 
-        /// <summary>Is told who is waited for: the data port (true), or the client.</summary>
+        /// <summary>Called before each wait: with true for the data port, and false for the client.</summary>
         public Action<bool>? Waits { get; set; }
 
         protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

@@ -12,13 +12,13 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// GET, PUT and PATCH of a file. The gateway chooses a data port. The client is redirected to it, or, at a port of
-/// WebDAV, its request is passed on.
+/// Handles GET, PUT and PATCH of a file. The gateway chooses a data port; the client is redirected there or, at a
+/// WebDAV port, its request is relayed.
 /// </summary>
-/// <param name="needsTls">This node moves contents by TLS only.</param>
+/// <param name="needsTls">Whether this node transfers file contents only over TLS.</param>
 internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
 {
-    /// <param name="sendsType">Whether the response has the file's content type and encoding.</param>
+    /// <param name="sendsType">Whether to send the file's content type and encoding.</param>
     public Task GetAsync(NamespaceCall call, bool sendsType = true)
     {
         var query = QueryOf(call.Request);
@@ -59,7 +59,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         }
 
         UploadHeaders.CheckIsWhole(request);
-        var isForNew = request.Headers.IfNoneMatch == "*"; // the directory sees to it, at the open and at the commit
+        var isForNew = request.Headers.IfNoneMatch == "*"; // The directory checks this at open and at commit.
         var isAllSaid = isForNew && request.Headers.IfMatch.Count == 0;
         var options = new PutOptions(AnnouncedSize(request), !isForNew)
         {
@@ -81,11 +81,11 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         {
             await Preconditions.CheckAsync(call);
             var redirect = await call.Client.OpenUpdateAsync(call.Path, call.Cancel);
-            await Preconditions.CheckAsync(call); // what is changed after that is noticed by the commit
+            await Preconditions.CheckAsync(call); // The commit detects any later change.
             return redirect;
         });
 
-    /// <summary>307 keeps method and body; what the client said of the bytes travels along in the query.</summary>
+    /// <summary>Relays the request or redirects it with 307, passing the upload checks on in the query.</summary>
     private async Task TransferAsync(
         NamespaceCall call,
         Func<ImmutableArray<FsId>, Task<GatewayProtocol.Redirect>> open,
@@ -122,8 +122,8 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     }
 
     /// <summary>
-    /// A client that has begun to send a body may not be able to begin again; what it then sends elsewhere is its end,
-    /// or nothing. With a length that is noticed, and with Expect it has not begun.
+    /// Requires Content-Length or Expect before a redirect. A client that cannot rewind its body would resend only the
+    /// rest; a length detects that, and Expect prevents it.
     /// </summary>
     private static void RequireLength(NamespaceCall call)
     {
@@ -139,8 +139,8 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     }
 
     /// <summary>
-    /// A data port that is known by the loopback address is on this machine, which the client reaches by the name in
-    /// its request.
+    /// Returns the data port's URL. A loopback address means this machine, so it is replaced with the host name from
+    /// the request.
     /// </summary>
     private static Uri UrlFor(HttpRequest request, GatewayProtocol.Redirect redirect)
     {
@@ -151,7 +151,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         return (redirect with { Host = name }).Url;
     }
 
-    /// <summary>macOS sends chunks, and their sum in a header of its own.</summary>
+    /// <summary>Returns the declared size. macOS sends a chunked body with its size in a custom header.</summary>
     private static ulong? AnnouncedSize(HttpRequest request) =>
         Number(request.Query["eos.targetsize"])
         ?? (ulong?)request.ContentLength
@@ -160,7 +160,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     private static ulong? Number(string? text) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    /// <summary>The keys of the query that EOS and XRootD know; those of others mean nothing here.</summary>
+    /// <summary>Returns the EOS and XRootD query parameters and ignores all others.</summary>
     public static ImmutableSortedDictionary<string, string> QueryOf(HttpRequest request) =>
         request
             .Query.Where(pair => RequestOptions.IsKey(pair.Key))

@@ -11,8 +11,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// TLS of the data ports, with `eos.http.encrypt-contents`. Nodes and the command line are shown the cluster key, other
-/// programs the node's certificate. The HTTP port still takes callers in the clear, for `/health` and `/metrics`.
+/// Provides TLS on data ports for <c>eos.http.encrypt-contents</c>. Nodes and the CLI get the cluster key's
+/// certificate, other clients the node's. Plain HTTP is still accepted, for <c>/health</c> and <c>/metrics</c>.
 /// </summary>
 internal sealed class ContentsTls
 {
@@ -30,7 +30,7 @@ internal sealed class ContentsTls
         _timeout = settings.ClientTimeout;
     }
 
-    /// <summary>Lets the port speak TLS with those who begin with it.</summary>
+    /// <summary>Enables TLS on the port for connections that start with a TLS handshake.</summary>
     public void AddTo(ListenOptions listen)
     {
         ConnectionDelegate? plain = null;
@@ -58,7 +58,7 @@ internal sealed class ContentsTls
             }
             catch (Exception e) when (e is OperationCanceledException or IOException)
             {
-                return; // it says nothing, or is gone
+                return; // The client sent nothing or has disconnected.
             }
         }
         await (isSecure ? secure : plain)(connection);

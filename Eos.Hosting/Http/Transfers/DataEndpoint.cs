@@ -13,10 +13,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>
-/// The data port: who holds a valid capability moves the bytes that it names; everybody else is answered 403.
-/// </summary>
-/// <param name="buffers">Bytes that a transfer keeps in memory at most.</param>
+/// <summary>Serves the data port: transfers the data that a valid capability grants, or responds with 403.</summary>
+/// <param name="buffers">The max number of bytes that one transfer keeps in memory.</param>
 internal sealed class DataEndpoint(
     DataServer server,
     HandleServer handles,
@@ -53,7 +51,7 @@ internal sealed class DataEndpoint(
         await HttpFailure.AnswerAsync(http, refusal.Why, refusal.Text, refusal.Failed);
     }
 
-    /// <summary>Null: another server writes a file that counts there.</summary>
+    /// <summary>Reserves a share of the open-file budget. Returns null for a write that is counted elsewhere.</summary>
     /// <exception cref="EosException">EAGAIN: too many files are open.</exception>
     public IDisposable? TakeShare(HttpContext http, ChainGrant grant)
     {
@@ -73,7 +71,7 @@ internal sealed class DataEndpoint(
         }
     }
 
-    /// <summary>Null: it is answered.</summary>
+    /// <summary>Returns the error to send, or null if the response has been sent.</summary>
     private async Task<TransferRefusal?> DispatchAsync(HttpContext http)
     {
         var request = http.Request;
@@ -119,27 +117,27 @@ internal sealed class DataEndpoint(
         using var share = isOfPeer ? null : TakeShare(http, admission.Grant);
         if (operation == CapabilityOperation.Read)
             return await DownloadAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
-        // a place behind the head gets its bytes at the client's pace, which the head judges
+        // Servers after the head receive data at the client's rate, which the head already checks.
         if (admission.Grant.Position > 0)
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
         return await _uploads.RunAsync(http, admission.Grant);
     }
 
-    /// <summary>Pins a stripe until the server of its reader closes the connection, or this server stops.</summary>
+    /// <summary>Pins a stripe until the reading server closes the connection or this server stops.</summary>
     private static async Task HoldAsync(HttpContext http, Admission at)
     {
         var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
         using var pin = at.Gate.Meter.Pins.Add(at.Gate.Disk, at.Grant);
 
-        // No body follows. HttpClient would wait for the rest of a short one before it closes the connection.
+        // No body follows. With a short length, HttpClient would drain the body before closing the connection.
         http.Response.ContentLength = int.MaxValue;
         await http.Response.BodyWriter.FlushAsync(http.RequestAborted);
         await Task.Delay(Timeout.Infinite, ended.Token).WhenEndedAsync();
         http.Abort();
     }
 
-    /// <param name="alone">Another server asks for what lies here.</param>
+    /// <param name="alone">Whether another server is requesting only the local replica or stripe.</param>
     private async Task<TransferRefusal?> DownloadAsync(HttpContext http, Admission from, bool alone)
     {
         if (alone || HttpMethods.IsHead(http.Request.Method))
@@ -155,7 +153,7 @@ internal sealed class DataEndpoint(
         }
     }
 
-    /// <summary>The place in the chain that the request names; null: it names none.</summary>
+    /// <summary>Returns the chain position in the request: null if absent, -1 if malformed.</summary>
     private static int? PlaceOf(HttpRequest request)
     {
         var named = request.Query[FstProtocol.ChainQuery].ToString();
@@ -165,7 +163,7 @@ internal sealed class DataEndpoint(
     }
 
     /// <summary>
-    /// What to answer after a failure that may happen; null for a fault of ours, which the server answers 500 and logs.
+    /// Maps an expected exception to an error. Returns null for a bug, which is logged and gets a 500.
     /// </summary>
     private static TransferRefusal? Explain(Exception failure, HttpContext http) =>
         failure switch

@@ -15,21 +15,21 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// Gives the client by which open files reach a gateway. Without one, files are not created by
-    /// <see cref="EosClient.OpenAsync"/>, and a transfer that runs neither follows a ban nor outlasts `open-expiry`.
+    /// Returns the client that open files use to reach a gateway. Without one, <see cref="EosClient.OpenAsync"/> cannot
+    /// create files, and running transfers ignore bans and cannot outlast <c>open-expiry</c>.
     /// </summary>
     public Func<EosClient> Gateway { get; init; } =
         () => throw new EosException(Errno.NotSupported, "this data server reaches no gateway");
 
     /// <summary>
-    /// Gives all filesystems of this node, none while it starts. Without it, drafts that a crash leaves stay there.
+    /// Returns the node's filesystems (none during startup). If unset, drafts left by a crash remain.
     /// </summary>
     public Func<IEnumerable<IFilesystemGate>>? Filesystems { get; init; }
 
-    /// <summary>The cluster keys, by which data ports with TLS know each other; null: the node has none.</summary>
+    /// <summary>The cluster keys that data ports use to authenticate each other over TLS, or null.</summary>
     internal KeyRing? Ring { get; init; }
 
-    /// <summary>By which the node's gateway reaches this data server; null: it does not.</summary>
+    /// <summary>The gateway's in-process access to this data server, or null if it has none.</summary>
     internal CarriedFiles? Carried { get; init; }
 
     internal DataServerParts With(IPeers peers, ILogger log) =>

@@ -10,15 +10,15 @@ using Microsoft.Net.Http.Headers;
 
 namespace Eos.Host.Http;
 
-/// <summary>GET and HEAD at the data port: whole files and ranges, as the data server gives them.</summary>
+/// <summary>Serves GET and HEAD at the data port, for whole files and ranges.</summary>
 /// <remarks>
-/// Whatever fails after the first byte has left breaks the connection, so the client sees a body shorter than
-/// announced.
+/// An error after the first byte is sent aborts the connection, so the client sees a body shorter than its
+/// Content-Length.
 /// </remarks>
 internal sealed class DownloadEndpoint(DataServer server, IClock clock)
 {
-    /// <summary>Null: it is answered.</summary>
-    /// <param name="alone">The asker named this place: no other replica is asked when it fails.</param>
+    /// <summary>Returns the error to send, or null if the response has been sent.</summary>
+    /// <param name="alone">Whether to read only the local replica, without failing over to another.</param>
     public async Task<TransferRefusal?> RunAsync(HttpContext http, Admission from, bool alone)
     {
         var opened = await server.OpenReadAsync(from, alone, http.RequestAborted);
@@ -57,7 +57,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         ContentTypes.WriteFromQuery(http);
         if (Preconditions.IsNotModified(http, new Representation(tag, record.Modified)))
             return null;
-        if (HttpMethods.IsHead(request.Method)) // ranges are defined for GET only (RFC 9110, 14.2)
+        if (HttpMethods.IsHead(request.Method)) // Ranges apply only to GET (RFC 9110, 14.2).
         {
             response.ContentLength = file.Length;
             FileHeaders.WriteContentDigest(response, [record.Checksum]);
@@ -70,7 +70,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         if (ByteRanges.AreTooMany(range))
             await RefuseRangeAsync(response, file, $"at most {ByteRanges.MaxParts} ranges are sent at once");
         else if (parts is { Count: 0 })
-            await RefuseRangeAsync(response, file, ""); // its length is in Content-Range
+            await RefuseRangeAsync(response, file, ""); // Content-Range gives the file length.
         else
             return await SendPartsOrWholeAsync(http, file, parts);
         return null;
@@ -90,7 +90,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         return response.WriteAsync(text + "\n", response.HttpContext.RequestAborted);
     }
 
-    /// <param name="parts">Null: the whole file.</param>
+    /// <param name="parts">The ranges to send, or null for the whole file.</param>
     private static async Task<TransferRefusal?> SendPartsOrWholeAsync(
         HttpContext http,
         FileReader file,
@@ -169,8 +169,8 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
     }
 
     /// <summary>
-    /// If-Range: the ranges count only for the version that the client has; without the header they do. A date says
-    /// which version that is only when its second is over (RFC 9110, section 8.8.2.2).
+    /// Checks whether If-Range is absent or matches, so that ranges apply. A date identifies a version only after its
+    /// second has passed (RFC 9110, section 8.8.2.2).
     /// </summary>
     private bool IsCurrent(string ifRange, string tag, ReplicaRecord record)
     {

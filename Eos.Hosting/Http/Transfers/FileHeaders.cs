@@ -6,12 +6,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>What both ports say of a file in the same words: entity tag, digests, time of modification.</summary>
+/// <summary>Writes the ETag, digest and Last-Modified headers for both the namespace and data ports.</summary>
 internal static class FileHeaders
 {
     /// <summary>
-    /// EOS's entity tag: inode and checksum, quoted. A file without a checksum has its time of modification
-    /// there, because its bytes may change and it stays the same file.
+    /// Returns the EOS-style ETag: inode and checksum, quoted. Without a checksum, the modification time is used,
+    /// because the contents can change while the inode stays the same.
     /// </summary>
     public static string Tag(FileId file, Checksum checksum, Instant modified)
     {
@@ -19,13 +19,13 @@ internal static class FileHeaders
         return string.Create(CultureInfo.InvariantCulture, $"\"{file.Inode}:{content}\"");
     }
 
-    /// <summary>Null: a directory, which has none.</summary>
+    /// <summary>Returns the ETag of a file, or null for a directory.</summary>
     public static string? Tag(GatewayProtocol.Entry entry) =>
         entry.Kind == GatewayProtocol.EntryKind.Directory
             ? null
             : Tag(new FileId(entry.Id), entry.Checksum, entry.Attributes.Times.Modified);
 
-    /// <summary>The stored checksum as ownCloud's clients read it.</summary>
+    /// <summary>Sets <c>OC-Checksum</c>, the stored checksum in the format of ownCloud clients.</summary>
     public static void WriteOwnCloudSum(HttpResponse response)
     {
         if (DigestHeader.Read(response.Headers["Digest"].ToString()) is [var sum, ..])
@@ -37,22 +37,22 @@ internal static class FileHeaders
     {
         response.Headers.ETag = Tag(file, checksum, modified);
         response.Headers.LastModified = Date(modified);
-        response.Headers.XContentTypeOptions = "nosniff"; // no page runs a user's file as its script
+        response.Headers.XContentTypeOptions = "nosniff"; // No page may run a user's file as a script.
         WriteDigests(response, [checksum]);
     }
 
     public static string Date(Instant moment) => moment.ToDateTimeOffset().ToString("R", CultureInfo.InvariantCulture);
 
-    /// <summary>The algorithms that the client wants the whole file's checksum by.</summary>
+    /// <summary>Returns the algorithms that the client requests for the whole file's checksum.</summary>
     public static IEnumerable<ChecksumType> DigestsWanted(HttpRequest request) =>
         [.. Wanted(request, "Want-Digest").Values, .. Wanted(request, "Want-Repr-Digest").Values];
 
-    /// <summary>The algorithms that the client wants the checksum of the answer's own body by.</summary>
+    /// <summary>Returns the algorithms that the client requests for the response body's checksum.</summary>
     public static IEnumerable<ChecksumType> ContentDigestsWanted(HttpRequest request) =>
         Wanted(request, "Want-Content-Digest").Values;
 
-    /// <summary><c>Digest</c> always; <c>Repr-Digest</c> if the client wants it.</summary>
-    /// <param name="known">Checksums of the whole file, first the one that is stored.</param>
+    /// <summary>Sets <c>Digest</c>, and <c>Repr-Digest</c> if the client requests it.</summary>
+    /// <param name="known">The checksums of the whole file, the stored one first.</param>
     public static void WriteDigests(HttpResponse response, IReadOnlyList<Checksum> known)
     {
         var wanted = Wanted(response.HttpContext.Request, "Want-Digest");
@@ -61,12 +61,12 @@ internal static class FileHeaders
         WriteFields(response, "Repr-Digest", known);
     }
 
-    /// <summary><c>Content-Digest</c>, if the client wants it.</summary>
-    /// <param name="known">Checksums of the answer's body.</param>
+    /// <summary>Sets <c>Content-Digest</c> if the client requests it.</summary>
+    /// <param name="known">The checksums of the response body.</param>
     public static void WriteContentDigest(HttpResponse response, IReadOnlyList<Checksum> known) =>
         WriteFields(response, "Content-Digest", known);
 
-    /// <summary>By the client's names for them; if none of the wanted ones is known, the first that is.</summary>
+    /// <summary>Writes the requested digests under the client's names, or else the first available digest.</summary>
     private static void WriteFields(HttpResponse response, string header, IReadOnlyList<Checksum> known)
     {
         var request = response.HttpContext.Request;

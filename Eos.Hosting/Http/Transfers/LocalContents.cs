@@ -9,19 +9,19 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// This node's data server, as the ports of WebDAV and S3 use it: bytes that lie here, or go here first, pass no second
-/// connection. The capability counts as at the data port.
+/// Gives the WebDAV and S3 ports in-process access to this node's data server, so that local data needs no second
+/// connection. Capabilities are checked as at the data port.
 /// </summary>
 internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transfers, DataParts node)
 {
     private const int BufferSize = 1 << 20;
 
-    /// <summary>Any place serves a read; a write begins at the first.</summary>
+    /// <summary>Checks whether this node has any location of a read, or the first location of a write.</summary>
     public bool Serves(Redirect to, bool isRead) =>
         to.Locations.Take(isRead ? to.Locations.Length : 1).Any(fs => node.Find(fs) is not null);
 
-    /// <summary>Answers a request as the data port would.</summary>
-    /// <param name="query">Further keys, each with its `&amp;`. None of the client's own counts.</param>
+    /// <summary>Handles a request as the data port would.</summary>
+    /// <param name="query">Extra parameters, each starting with <c>&amp;</c>. The client's query is ignored.</param>
     public Task AnswerAsync(HttpContext http, Redirect to, string query)
     {
         var capability = Uri.EscapeDataString(to.Capability);
@@ -29,8 +29,8 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
         return endpoint.RunAsync(http);
     }
 
-    /// <summary>Writes the bytes to the body of the answer. False: none is written, and others may serve.</summary>
-    /// <param name="part">Null: all.</param>
+    /// <summary>Sends the data. Returns false if nothing was sent and another server may be tried.</summary>
+    /// <param name="part">The range to send, or null for the whole file.</param>
     public Task<bool> SendAsync(HttpContext http, Redirect from, ByteSpan? part)
     {
         var (to, cancel) = (http.Response.BodyWriter, http.RequestAborted);
@@ -70,7 +70,7 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
         return new Stored(file!.File, (ulong)file.Length, file.Stored?.Checksum ?? Checksum.None);
     }
 
-    /// <summary>The source sums its bytes, so the next ones are read while the last are written.</summary>
+    /// <summary>Copies with two buffers, so the source checksums one chunk while the last one is written.</summary>
     private static async Task<TransferRefusal?> CopyAsync(
         Stream from,
         FileHandle to,
@@ -98,7 +98,7 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
         }
         finally
         {
-            await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // it uses a buffer
+            await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The write uses a buffer.
         }
     }
 }

@@ -6,12 +6,11 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Ends connections whose clients no longer take what is sent to them: their downloads hold a file, a transfer and
-/// memory. A write of the server completes only when half of its buffer is gone, which says little of a slow client;
-/// the kernel knows how many bytes the other side has acknowledged. A silent connection is probed by TCP keepalive, so
-/// that it ends when the machine at its other end is gone.
+/// Aborts connections whose clients stop reading, because their downloads hold a file, a transfer and memory. Progress
+/// is taken from the kernel's count of acknowledged bytes: a write completes only when half of the buffer has drained,
+/// which is too coarse for a slow client. TCP keepalive ends idle connections to dead hosts.
 /// </summary>
-/// <remarks>On other systems than Linux only the average rate (`eos.http.min-rate`) counts.</remarks>
+/// <remarks>On systems other than Linux, only the average rate (<c>eos.http.min-rate</c>) is enforced.</remarks>
 internal sealed class StalledReaders : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<Socket, Watched> _connections = new();
@@ -26,7 +25,7 @@ internal sealed class StalledReaders : IAsyncDisposable
         _looking = LookAsync();
     }
 
-    /// <summary>Watches a connection as long as it is served.</summary>
+    /// <summary>Monitors a connection for as long as it is served.</summary>
     public Task RunAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var socket = connection.Features.Get<IConnectionSocketFeature>()?.Socket;
@@ -38,7 +37,7 @@ internal sealed class StalledReaders : IAsyncDisposable
             );
     }
 
-    /// <summary>The same for a plain socket.</summary>
+    /// <summary>Monitors a plain socket for as long as it is served.</summary>
     public async Task WatchAsync(Socket socket, Action abort, Func<Task> serve)
     {
         KeepAlive(socket);
@@ -60,11 +59,11 @@ internal sealed class StalledReaders : IAsyncDisposable
         await _looking;
     }
 
-    /// <summary>A machine that is gone is noticed after twice the timeout.</summary>
+    /// <summary>Enables TCP keepalive, which detects a dead host after twice the timeout.</summary>
     private void KeepAlive(Socket socket)
     {
         const int probes = 4;
-        const int maxSeconds = short.MaxValue; // Linux takes no more
+        const int maxSeconds = short.MaxValue; // the limit on Linux
         var seconds = (int)Math.Clamp(_timeout.TotalSeconds, probes, maxSeconds);
         try
         {
@@ -75,7 +74,7 @@ internal sealed class StalledReaders : IAsyncDisposable
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // the connection has ended already
+            // The connection is already closed.
         }
     }
 
@@ -99,8 +98,8 @@ internal sealed class StalledReaders : IAsyncDisposable
 }
 
 /// <summary>
-/// What a client has taken so far, and at how many looks in a row it had taken no more although there was something
-/// to take. Pure.
+/// The bytes that a client has acknowledged, and the number of consecutive polls without progress while data was
+/// pending.
 /// </summary>
 internal readonly record struct TakenBytes(ulong Acknowledged, int IdleLooks)
 {
@@ -115,12 +114,12 @@ internal readonly record struct TakenBytes(ulong Acknowledged, int IdleLooks)
     }
 }
 
-/// <summary>How far the other side of a TCP connection has taken what was sent.</summary>
-/// <param name="Acknowledged">Bytes that it has confirmed since the connection began.</param>
-/// <param name="IsWaiting">There are more for it, sent or not.</param>
+/// <summary>The send progress of a TCP connection.</summary>
+/// <param name="Acknowledged">The total number of bytes that the peer has acknowledged.</param>
+/// <param name="IsWaiting">Whether any data is unsent or unacknowledged.</param>
 internal readonly record struct TcpProgress(ulong Acknowledged, bool IsWaiting)
 {
-    // Linux's struct tcp_info (linux/tcp.h), which only grows at its end
+    // Option ids and offsets for struct tcp_info (linux/tcp.h), which only grows at its end.
     private const int Tcp = 6,
         Info = 11,
         Unacknowledged = 24,
@@ -128,7 +127,7 @@ internal readonly record struct TcpProgress(ulong Acknowledged, bool IsWaiting)
         NotSent = 144,
         Length = 148;
 
-    /// <summary>Null: the connection is closed, or the kernel does not say.</summary>
+    /// <summary>Reads TCP_INFO. Returns null if the connection is closed or the kernel lacks the fields.</summary>
     public static TcpProgress? Read(Socket socket)
     {
         Span<byte> info = stackalloc byte[Length];

@@ -3,12 +3,12 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Passes on the bytes of a body, and shows each of them to checksums once.</summary>
+/// <summary>Wraps a body reader and adds each byte to the checksums exactly once.</summary>
 internal sealed class SummingReader(PipeReader source, ChecksumSet sums) : PipeReader
 {
     private ReadResult _last;
 
-    /// <summary>Bytes that were summed and not consumed: they come again with the next read.</summary>
+    /// <summary>The number of bytes checksummed but not consumed, which the next read returns again.</summary>
     private long _repeated;
 
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>What a request that changes a file says of its body, and of the file afterwards.</summary>
+/// <summary>Verifies the sizes and checksums that an update declares for its body and the resulting file.</summary>
 internal sealed class UpdateChecks : IDisposable
 {
     private readonly Capability _capability;
@@ -16,10 +16,10 @@ internal sealed class UpdateChecks : IDisposable
     private readonly List<Checksum> _ofEither;
     private readonly ChecksumSet _bodySums;
 
-    /// <exception cref="EosException">EINVAL: something is malformed.</exception>
+    /// <exception cref="EosException">EINVAL: a header or option is malformed.</exception>
     public UpdateChecks(HttpRequest request, Capability capability)
     {
-        // size and checksum of the capability are those of before
+        // The capability's size and checksum describe the file before the update.
         var content = capability.Content;
         _capability = capability with
         {
@@ -33,12 +33,12 @@ internal sealed class UpdateChecks : IDisposable
         Body = new SummingReader(request.BodyReader, _bodySums);
     }
 
-    /// <summary>All of the body must be read from here.</summary>
+    /// <summary>The reader through which the whole body must be read.</summary>
     public PipeReader Body { get; }
 
-    /// <summary>Compares, after the last byte. What is said of the file counts only when no part is missing.</summary>
-    /// <returns>Why the file could not be read; null: all is as announced.</returns>
-    /// <exception cref="EosException">EINVAL: it is not.</exception>
+    /// <summary>Verifies the update after its last byte. File checks apply only if no part is missing.</summary>
+    /// <returns>The error if the file could not be read, or null on success.</returns>
+    /// <exception cref="EosException">EINVAL: a size or checksum does not match.</exception>
     public async Task<TransferRefusal?> CompareAsync(FileHandle file, CancellationToken cancel)
     {
         var body = _bodySums.Finish();

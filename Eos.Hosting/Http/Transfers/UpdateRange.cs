@@ -5,22 +5,22 @@ using Microsoft.Net.Http.Headers;
 
 namespace Eos.Host.Http;
 
-/// <summary>Where the bytes of a request belong in a file.</summary>
-/// <param name="First">The offset of the first one; below zero: so many bytes before the end; null: at the end.</param>
-/// <param name="Last">The offset of the last one; null: as many as come.</param>
+/// <summary>The range of a file that a request's body is written to.</summary>
+/// <param name="First">The first offset; negative counts from the end, and null appends.</param>
+/// <param name="Last">The last offset, or null if the body's length determines it.</param>
 internal readonly record struct UpdateRange(long? First, long? Last)
 {
     private const string Header = "X-Update-Range";
 
-    /// <summary>The length of the file when all its parts have come; null: the client does not say.</summary>
+    /// <summary>The final length of the file, or null if the client does not declare it.</summary>
     public long? Total { get; private init; }
 
     /// <summary>
-    /// Reads <c>Content-Range</c> of a PUT or PATCH, or <c>X-Update-Range</c>, which SabreDAV has made known:
-    /// <c>bytes=3-6</c>, <c>bytes=4-</c>, <c>bytes=-2</c> or <c>append</c>. Null: there is none, or it is the whole
-    /// file (curl announces that when it is to resume and does not know where).
+    /// Parses <c>Content-Range</c> of a PUT or PATCH, or SabreDAV's <c>X-Update-Range</c>: <c>bytes=3-6</c>,
+    /// <c>bytes=4-</c>, <c>bytes=-2</c> or <c>append</c>. Returns null if there is no range or it covers the whole
+    /// file, which curl sends when resuming from an unknown offset.
     /// </summary>
-    /// <exception cref="EosException">EINVAL: it is malformed.</exception>
+    /// <exception cref="EosException">EINVAL: the header is malformed.</exception>
     public static UpdateRange? Find(HttpRequest request)
     {
         if (request.Headers[Header].ToString() is { Length: > 0 } update)
@@ -33,7 +33,7 @@ internal readonly record struct UpdateRange(long? First, long? Last)
         return isAll ? null : new UpdateRange(part.From, part.To) { Total = part.Length };
     }
 
-    /// <summary>The offset in a file of that length.</summary>
+    /// <summary>Returns the start offset in a file of the given length.</summary>
     public long OffsetIn(long length) =>
         First switch
         {

@@ -8,10 +8,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Eos.Host.Http;
 
-/// <summary>PUT and PATCH at the data port: each request opens a file, writes its body, and closes it.</summary>
+/// <summary>Serves PUT and PATCH at the data port. Each request opens, writes and closes a file.</summary>
 internal sealed class UploadEndpoint(HandleServer handles)
 {
-    /// <summary>Null: it is answered.</summary>
+    /// <summary>Returns the error to send, or null if the response has been sent.</summary>
     public async Task<TransferRefusal?> RunAsync(HttpContext http, ChainGrant to)
     {
         var request = http.Request;
@@ -25,7 +25,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
             Modified = ModifiedOf(request),
             Checks = grant =>
                 grant.TakesStripe
-                    ? new UploadChecks((ulong?)request.ContentLength, []) // what the client has said is of the file
+                    ? new UploadChecks((ulong?)request.ContentLength, []) // The client's checks are for the whole file.
                     : UploadHeaders.Read(request, grant.Capability),
         };
         var (file, refusal) = await handles.OpenAsync(open, http.RequestAborted);
@@ -63,7 +63,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
             : broken;
     }
 
-    /// <summary>PUT of a stripe that another server has rebuilt. Null: the file counts it.</summary>
+    /// <summary>Receives a stripe that another server rebuilt. Returns null once it is part of the file.</summary>
     public static Task<TransferRefusal?> ReceiveStripeAsync(HttpContext http, Admission to)
     {
         http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
@@ -71,7 +71,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
         return TransferStep.Run(StripeRebuild.ReceiveAsync(to, http.Request.BodyReader, modified, http.RequestAborted));
     }
 
-    /// <summary>POST of the head: what became of the upload.</summary>
+    /// <summary>Handles the head's POST that says whether to keep or drop an upload.</summary>
     public static void Settle(HttpContext http, Admission at)
     {
         var isKept = http.Request.Query[FstProtocol.SettleQuery] == "keep";
@@ -96,7 +96,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
             response.ContentLength = 0;
     }
 
-    /// <summary>What the head of the chain gives all replicas; null: the request is not of another server.</summary>
+    /// <summary>Returns the modification time chosen by the head, or null for a client request.</summary>
     private static Instant? ModifiedOf(HttpRequest request) =>
         long.TryParse(request.Query[FstProtocol.ModifiedQuery], CultureInfo.InvariantCulture, out var nanoseconds)
             ? new Instant(nanoseconds)

@@ -5,12 +5,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>What the headers of an upload say of its bytes.</summary>
+/// <summary>Reads the length, range, checksum and time headers of an upload.</summary>
 internal static class UploadHeaders
 {
     /// <summary>
-    /// Refused with EINVAL: a request that brings a part of a file which is not there, or names it in the way of
-    /// EOS or the drafts of resumable uploads. The file would be replaced by that part.
+    /// Rejects with EINVAL a partial upload that would replace the whole file: a range of a missing file, or a part
+    /// specified in the style of EOS or the resumable upload drafts.
     /// </summary>
     public static void CheckIsWhole(HttpRequest request)
     {
@@ -26,10 +26,10 @@ internal static class UploadHeaders
     }
 
     /// <summary>
-    /// Reads the length, the digests of the header, and the options in the query. Of the first part of a file, only
-    /// what is said of that part counts.
+    /// Reads the length, the digest headers and the query options. For the first part of a file, only the checks for
+    /// that part apply.
     /// </summary>
-    /// <exception cref="EosException">EINVAL: something is malformed, or does not fit the rest.</exception>
+    /// <exception cref="EosException">EINVAL: a value is malformed or inconsistent with the others.</exception>
     public static UploadChecks Read(HttpRequest request, Capability capability)
     {
         var length = request.ContentLength;
@@ -50,26 +50,26 @@ internal static class UploadHeaders
             );
     }
 
-    /// <summary>The digests that are of the body, whatever part of the file that is.</summary>
+    /// <summary>Returns the digests that cover only the request body.</summary>
     public static List<Checksum> BodySums(HttpRequest request) =>
         [.. Digests(request, "Content-Digest"), .. request.Headers.ContentMD5.Select(ReadMd5)];
 
-    /// <summary>The digests that may be of more than the body.</summary>
+    /// <summary>Returns the digests that may cover the whole file.</summary>
     public static List<Checksum> FileSums(HttpRequest request) =>
         [.. Digests(request, "Digest"), .. Digests(request, "Repr-Digest"), .. OwnCloudSums(request)];
 
-    /// <summary>The time of modification that the client wants, as `eos.mtime` takes it. Empty: none.</summary>
+    /// <summary>Returns the requested modification time in <c>eos.mtime</c> format, or an empty string.</summary>
     public static string Modified(HttpRequest request) =>
         request.Headers["X-OC-Mtime"].FirstOrDefault() ?? request.Headers["X-Upload-Mtime"].ToString();
 
-    /// <summary>Tells ownCloud's clients that the time was set.</summary>
+    /// <summary>Confirms to ownCloud clients that the modification time was set.</summary>
     public static void Acknowledge(HttpResponse response)
     {
         if (response.HttpContext.Request.Headers.ContainsKey("X-OC-Mtime"))
             response.Headers["X-OC-MTime"] = "accepted";
     }
 
-    /// <summary>`OC-Checksum: SHA1:HEX MD5:HEX`.</summary>
+    /// <summary>Parses <c>OC-Checksum: SHA1:HEX MD5:HEX</c>.</summary>
     private static IReadOnlyList<Checksum> OwnCloudSums(HttpRequest request) =>
         request.Headers["OC-Checksum"].ToString() is var value
         && DigestHeader.Read(value.Replace(':', '=').Replace(' ', ',')) is { } sums

@@ -5,28 +5,28 @@ using System.Text.Json.Nodes;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>What is sent of an answer: the numbers of EOS.</summary>
+/// <summary>The output format of a command response. The values are those of CERN's EOS.</summary>
 internal enum AnswerFormat
 {
     Text = 0,
     Json = 1,
     Http = 2,
 
-    /// <summary>Only what the command has printed.</summary>
+    /// <summary>Only the command's standard output.</summary>
     Plain = 3,
 }
 
-/// <summary>How a client of EOS reads the answer to its command.</summary>
-/// <param name="IsSealed">The client cuts the answer at each `&amp;`; else at the names of its parts.</param>
-/// <param name="Names">By these names, one within the other, JSON has the result.</param>
+/// <summary>Encodes a command response in the form that a client of CERN's EOS expects.</summary>
+/// <param name="IsSealed">Whether the client splits at every <c>&amp;</c>, not only at field names.</param>
+/// <param name="Names">The path of nested property names under which JSON output holds the result.</param>
 internal sealed record AnswerForm(bool IsSealed, AnswerFormat Format, params string[] Names)
 {
     private const string Result = "result";
 
-    /// <summary>Of commands that come as messages of protobuf.</summary>
+    /// <summary>Returns the encoding for commands that arrive as protobuf messages.</summary>
     public static AnswerForm OfMessage(AnswerFormat format) => new(false, format, Result);
 
-    /// <param name="printed">Sealed already, unless it is JSON.</param>
+    /// <param name="printed">The command's output, already escaped unless it is JSON.</param>
     public byte[] Write(ReadOnlyMemory<byte> printed, string errors, int code)
     {
         var end = IsSealed ? "\n" : "";
@@ -48,8 +48,8 @@ internal sealed record AnswerForm(bool IsSealed, AnswerFormat Format, params str
     }
 
     /// <summary>
-    /// `{"errormsg":…,"ls":[…],"retc":"0"}`: the frame that commands print, with EOS's name for the result. Commands
-    /// without JSON give their lines. What has a form of its own, as `fileinfo`, keeps it.
+    /// Returns the envelope <c>{"errormsg":…,"ls":[…],"retc":"0"}</c>, with the result under the name that EOS uses.
+    /// Text output becomes an array of lines. JSON with its own structure, as from <c>fileinfo</c>, is unchanged.
     /// </summary>
     private string ToJson(ReadOnlyMemory<byte> printed, string errors, int code)
     {
@@ -70,7 +70,7 @@ internal sealed record AnswerForm(bool IsSealed, AnswerFormat Format, params str
         }
         catch (JsonException)
         {
-            return text; // several answers, one after the other
+            return text; // The output consists of several JSON documents.
         }
     }
 

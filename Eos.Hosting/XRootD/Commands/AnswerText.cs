@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Host.XRootD.Commands;
 
 /// <summary>
-/// What a command prints, as bytes of UTF-8. All answers that a client has open share one budget: a longer one ends the
-/// command with E2BIG.
+/// Buffers a command's output as UTF-8. All open responses of a client share one memory budget, and a command that
+/// exceeds it fails with E2BIG.
 /// </summary>
 internal sealed class AnswerText(ByteBudget budget) : TextWriter
 {
@@ -17,10 +17,10 @@ internal sealed class AnswerText(ByteBudget budget) : TextWriter
 
     private bool _isTooLong;
 
-    /// <summary>Commands tell of what fails on several threads.</summary>
+    /// <summary>Serializes writes, because commands report errors from several threads.</summary>
     private readonly Lock _writing = new();
 
-    /// <summary>`&amp;` is written as `#and#`: for clients to whom it ends the text.</summary>
+    /// <summary>Whether <c>&amp;</c> is escaped as <c>#and#</c>, for clients that treat it as a delimiter.</summary>
     public bool IsSealed { get; set; }
 
     public override Encoding Encoding => Encoding.UTF8;
@@ -35,7 +35,7 @@ internal sealed class AnswerText(ByteBudget budget) : TextWriter
 
     public override void Write(string? value) => Write(value.AsSpan());
 
-    /// <exception cref="EosException">E2BIG</exception>
+    /// <exception cref="EosException">E2BIG: the output exceeds the budget.</exception>
     public override void Write(ReadOnlySpan<char> text)
     {
         lock (_writing)
@@ -50,7 +50,7 @@ internal sealed class AnswerText(ByteBudget budget) : TextWriter
         }
     }
 
-    /// <summary>E2BIG</summary>
+    /// <summary>Creates the E2BIG error for output that exceeds the budget.</summary>
     public static EosException TooLong() =>
         new(Errno.TooBig, "the answer is too long for programs of EOS: ask for less, or use Eos's own command line");
 
@@ -60,7 +60,7 @@ internal sealed class AnswerText(ByteBudget budget) : TextWriter
         base.Dispose(disposing);
     }
 
-    /// <summary>Of an answer that is too long nothing stays: half of it would say something else.</summary>
+    /// <summary>Appends text. Discards all output if it is too long, since a part would be misleading.</summary>
     private void Append(ReadOnlySpan<char> text)
     {
         var length = _encoder.GetByteCount(text, flush: false);

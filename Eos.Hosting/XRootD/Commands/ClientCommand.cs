@@ -2,9 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>
-/// A command as programs of EOS send it: as keys and values, or, in one of them, as a message of protobuf.
-/// </summary>
+/// <summary>A command from a client of CERN's EOS: key-value pairs, one of which may hold a protobuf message.</summary>
 internal sealed class ClientCommand
 {
     private const string Message = "mgm.cmd.proto";
@@ -12,7 +10,7 @@ internal sealed class ClientCommand
     private readonly CommandKeys _keys;
     private readonly Fields? _message;
 
-    /// <exception cref="EosException">EINVAL: the message can't be read.</exception>
+    /// <exception cref="EosException">EINVAL: the protobuf message is malformed.</exception>
     public ClientCommand(string query)
     {
         _keys = new CommandKeys(query);
@@ -25,8 +23,10 @@ internal sealed class ClientCommand
 
     public AnswerForm Form { get; }
 
-    /// <summary>The command for the command line of Eos, behind what goes before every command.</summary>
-    /// <exception cref="EosException">EINVAL: something is missing. ENOTSUP: no server does it.</exception>
+    /// <summary>Returns the equivalent <c>eos</c> command line, with the global options first.</summary>
+    /// <exception cref="EosException">
+    /// EINVAL: an argument is missing. ENOTSUP: servers do not run the command.
+    /// </exception>
     public IReadOnlyList<string> Arguments()
     {
         var command = _message is null ? KeyedCommands.Parse(_keys) : MessageCommands.Parse(_message);
@@ -39,8 +39,8 @@ internal sealed class ClientCommand
         ];
     }
 
-    /// <summary>The text, which may come as base64.</summary>
-    /// <exception cref="EosException">EINVAL</exception>
+    /// <summary>Decodes text that has the prefix <c>base64:</c>, and returns other text unchanged.</summary>
+    /// <exception cref="EosException">EINVAL: the encoding is invalid.</exception>
     public static string Decode(string text)
     {
         const string encoded = "base64:";

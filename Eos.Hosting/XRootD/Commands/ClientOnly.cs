@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>Commands of `eos` that no node runs for a client, and why.</summary>
+/// <summary>Lists the <c>eos</c> commands that a node does not run for clients, with the reasons.</summary>
 internal static class ClientOnly
 {
     private static readonly (string Reason, string[] Verbs)[] Table =
@@ -155,11 +155,11 @@ internal static class ClientOnly
         ),
     ];
 
-    /// <summary>Null: nodes run it, or there is no such command.</summary>
+    /// <summary>Returns the reason why nodes do not run a command, or null if they do or it is unknown.</summary>
     public static string? ReasonOf(string verb) =>
         Table.Where(row => row.Verbs.Contains(verb)).Select(row => row.Reason).FirstOrDefault();
 
-    /// <summary>ENOTSUP</summary>
+    /// <summary>Creates the ENOTSUP error for a command that nodes do not run.</summary>
     public static EosException Refuse(string verb) =>
         new(Errno.NotSupported, $"'{verb}' is not run by a server: {ReasonOf(verb)}");
 }

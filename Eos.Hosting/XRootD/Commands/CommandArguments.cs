@@ -12,10 +12,10 @@ internal sealed class CommandArguments(params string[] verb)
     private readonly List<string> _options = [];
     private readonly List<string> _texts = [];
 
-    /// <summary>The command with its sub-command: `file drop`.</summary>
+    /// <summary>The command and its subcommand, such as <c>file drop</c>.</summary>
     public string Verb { get; } = string.Join(' ', verb);
 
-    /// <summary>All words, as a command line has them.</summary>
+    /// <summary>The complete argument list, in command line order.</summary>
     public IReadOnlyList<string> All => [.. verb, .. _options, .. _texts.Count > 0 ? ["--", .. _texts] : _texts];
 
     public CommandArguments Flag(string name, bool isSet = true)
@@ -25,7 +25,7 @@ internal sealed class CommandArguments(params string[] verb)
         return this;
     }
 
-    /// <summary>An option with its value; an empty value was not given.</summary>
+    /// <summary>Adds an option with its value, unless the value is empty.</summary>
     public CommandArguments Option(string name, string value)
     {
         if (value.Length > 0)
@@ -33,7 +33,7 @@ internal sealed class CommandArguments(params string[] verb)
         return this;
     }
 
-    /// <exception cref="EosException">EINVAL: it is empty.</exception>
+    /// <exception cref="EosException">EINVAL: the text is empty.</exception>
     public CommandArguments Text(string text, string name)
     {
         if (text.Length == 0)
@@ -56,10 +56,10 @@ internal sealed class CommandArguments(params string[] verb)
     public CommandArguments OptionalPath(string path) => path.Length == 0 ? this : Path(path);
 
     /// <summary>
-    /// A path of Eos, or the number of a file or directory. Commands take others for files of the machine that they run
-    /// on.
+    /// Validates that a path is absolute, empty, or a file or directory id. Commands would treat any other path as a
+    /// local file on the server.
     /// </summary>
-    /// <exception cref="EosException">EINVAL: it is neither.</exception>
+    /// <exception cref="EosException">EINVAL: the path is relative.</exception>
     public static string PathOf(string path) =>
         path.Length == 0 || path[0] == '/' || EntryNumber.IsOne(path)
             ? path

@@ -7,25 +7,25 @@ using Eos.Kernel;
 namespace Eos.Host.XRootD.Commands;
 
 /// <summary>
-/// Answers to commands, which clients open and read as files. To open one runs the command; when the connection breaks,
-/// the command ends and all answers are gone.
+/// Exposes command output as files that clients open and read. Opening such a file runs the command. If the connection
+/// breaks, the command is canceled and all output is discarded.
 /// </summary>
 internal sealed class CommandFiles(CommandRunner run)
 {
     private const int Max = 16;
     private const long MaxBytes = 64 << 20;
 
-    /// <summary>By handle.</summary>
+    /// <summary>The open command responses, by file handle.</summary>
     private readonly ConcurrentDictionary<uint, byte[]> _answers = new();
     private readonly ByteBudget _budget = new(MaxBytes);
     private int _count;
     private int _lastHandle = -1;
 
-    /// <summary>Whether who opens this path runs a command.</summary>
+    /// <summary>Checks whether opening this path runs a command.</summary>
     public static bool IsOne(string path) => path is "/proc/user" or "/proc/admin";
 
     /// <inheritdoc cref="RunAsync(EosClient, string, string, CancellationToken)"/>
-    /// <exception cref="RootException">The client has too many commands.</exception>
+    /// <exception cref="RootException">The client has too many commands open.</exception>
     public async Task<Reply> OpenAsync(
         EosClient caller,
         string query,
@@ -55,10 +55,10 @@ internal sealed class CommandFiles(CommandRunner run)
         }
     }
 
-    /// <summary>Runs a command and gives the answer in the form that its client reads.</summary>
-    /// <param name="query">What stands behind the path.</param>
-    /// <param name="endpoint">host:port by which the caller has reached this node.</param>
-    /// <exception cref="RoutedException">Another instance runs it.</exception>
+    /// <summary>Runs a command, and returns the response in the format that the client expects.</summary>
+    /// <param name="query">The query string that follows the path.</param>
+    /// <param name="endpoint">The host:port at which the caller reached this node.</param>
+    /// <exception cref="RoutedException">The command is routed to another instance.</exception>
     public async Task<byte[]> RunAsync(EosClient caller, string query, string endpoint, CancellationToken cancel)
     {
         using var output = new AnswerText(_budget);
@@ -83,7 +83,7 @@ internal sealed class CommandFiles(CommandRunner run)
         return form.Write(output.Bytes, told.TrimEnd('\n'), code);
     }
 
-    /// <summary>Null: there is no such handle.</summary>
+    /// <summary>Serves a request on a command response. Returns null if the handle is unknown.</summary>
     public Reply? Read(uint handle, long at, int length)
     {
         if (!_answers.TryGetValue(handle, out var answer))

@@ -3,10 +3,10 @@ using Eos.Gateway;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>The keys and values by which programs of EOS send a command: `mgm.cmd=ls&amp;mgm.path=/eos`.</summary>
+/// <summary>The key-value pairs of an EOS client's command, such as <c>mgm.cmd=ls&amp;mgm.path=/eos</c>.</summary>
 internal sealed class CommandKeys
 {
-    /// <summary>How a key begins: an `&amp;` before anything else belongs to the text.</summary>
+    /// <summary>The key prefixes. An <c>&amp;</c> that is not followed by one is part of the value.</summary>
     private static readonly string[] Beginnings = ["mgm.", "eos.", "xrd.", "callback", "authz"];
 
     public CommandKeys(string query)
@@ -25,13 +25,13 @@ internal sealed class CommandKeys
 
     public ImmutableSortedDictionary<string, string> All { get; }
 
-    /// <summary>The value as it was sent; empty: there is none.</summary>
+    /// <summary>The raw value of a key, or empty if the key is absent.</summary>
     public string this[string key] => All.GetValueOrDefault(key, "");
 
-    /// <summary>A value in which `&amp;` may be written as `#AND#`, or everything in base64.</summary>
+    /// <summary>Returns a decoded value. Clients may escape <c>&amp;</c> as <c>#AND#</c>, or use base64.</summary>
     public string Text(string key) => ClientCommand.Decode(this[key].Replace("#AND#", "&", StringComparison.Ordinal));
 
-    /// <summary>A path, which may be percent-encoded.</summary>
+    /// <summary>Returns a path value, decoding it if it is percent-encoded.</summary>
     public string Path(string key = "mgm.path") =>
         this[RootPath.EncodedKey].Length == 0 ? Text(key) : RootPath.Decode(this[key]);
 

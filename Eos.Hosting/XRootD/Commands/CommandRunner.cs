@@ -3,10 +3,10 @@ using Eos.Client;
 namespace Eos.Host.XRootD.Commands;
 
 /// <summary>
-/// Runs a command of `eos` with the rights of <paramref name="caller"/>, and gives its exit code, which is an errno.
+/// Runs an <c>eos</c> command with the rights of <paramref name="caller"/>, and returns its exit code, an errno.
 /// </summary>
-/// <param name="words">Options first, then `--` and all else.</param>
-/// <param name="endpoint">host:port by which the caller has reached this node.</param>
+/// <param name="words">The arguments: options first, then <c>--</c> and the operands.</param>
+/// <param name="endpoint">The host:port at which the caller reached this node.</param>
 public delegate Task<int> CommandRunner(
     EosClient caller,
     IReadOnlyList<string> words,

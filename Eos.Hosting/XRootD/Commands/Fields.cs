@@ -4,36 +4,36 @@ using Eos.Wire;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>A message of protobuf by the numbers of its fields; what is absent is empty or false.</summary>
+/// <summary>Reads a protobuf message by field number. Absent fields read as empty or false.</summary>
 internal sealed class Fields(FieldReader reader)
 {
     private static readonly Shape<Fields> Codec = new("fields", (_, _) => { }, r => new Fields(r.Copy()));
 
-    /// <exception cref="EosException">EINVAL</exception>
+    /// <exception cref="EosException">EINVAL: the message is malformed.</exception>
     public static Fields Parse(ReadOnlyMemory<byte> message) => Checked(() => Codec.Decode(message));
 
-    /// <exception cref="EosException">EINVAL: it is not UTF-8.</exception>
+    /// <exception cref="EosException">EINVAL: the field is not valid UTF-8.</exception>
     public string Text(int field) => Request.TextOf(reader.Bytes(field).Span);
 
     public bool Flag(int field) => reader.Flag(field);
 
     public ulong UInt(int field) => reader.UInt(field);
 
-    /// <summary>Decimal; empty: it is absent or 0, which are the same.</summary>
+    /// <summary>Returns an integer field as decimal text, or an empty string if it is absent or 0.</summary>
     public string Number(int field) =>
         reader.UInt(field) is var number and > 0 ? ((long)number).ToString(CultureInfo.InvariantCulture) : "";
 
     public IEnumerable<string> Numbers(int field) =>
         Checked(() => reader.UInts(field)).Select(number => number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Of a field with 64 bits.</summary>
+    /// <summary>Returns the value of a <c>fixed64</c> field.</summary>
     public ulong Fixed(int field) => reader.Bits(field);
 
-    /// <summary>Of a field with 32 bits.</summary>
+    /// <summary>Returns a 32-bit <c>float</c> field as text.</summary>
     public string Fraction(int field) =>
         BitConverter.UInt32BitsToSingle((uint)reader.Bits(field)).ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A message within this one; null: it is absent.</summary>
+    /// <summary>Returns a nested message, or null if it is absent.</summary>
     public Fields? Part(int field) => Checked(() => reader.OptionalPart(field, Codec));
 
     public IEnumerable<Fields> Parts(int field) => Checked(() => reader.Parts(field, Codec));

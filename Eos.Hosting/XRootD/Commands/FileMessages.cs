@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`file …`</summary>
+/// <summary>Translates protobuf <c>file</c> requests to command line arguments.</summary>
 internal static class FileMessages
 {
     public static CommandArguments Parse(Fields request)
@@ -76,7 +76,7 @@ internal static class FileMessages
             );
     }
 
-    /// <summary>By its path, or by the number of a file, of a directory, or as mounts have it.</summary>
+    /// <summary>Returns the target of a request as a path, an inode number, a directory id or a file id.</summary>
     private static string FileOf(Fields? named)
     {
         const int directory = 1;
@@ -89,7 +89,7 @@ internal static class FileMessages
         return named.UInt(4) == directory ? $"cid:{named.Fixed(2)}" : $"fid:{named.Fixed(2)}";
     }
 
-    /// <summary>A place is added, forgotten, or its bytes are deleted.</summary>
+    /// <summary>Returns the tag prefix: + adds a location, - removes it, and ~ deletes its data.</summary>
     private static string SignOf(Fields tag)
     {
         if (tag.Flag(1))

@@ -3,7 +3,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`fs …`</summary>
+/// <summary>Translates protobuf <c>fs</c> requests to command line arguments.</summary>
 internal static class FilesystemMessages
 {
     public static CommandArguments Parse(Fields fs) =>
@@ -84,6 +84,6 @@ internal static class FilesystemMessages
     private static CommandArguments Two(string verb, Fields command) =>
         One(verb, command).Text(command.Number(2), "the target");
 
-    /// <summary>The first that is said; a filesystem may be named in several ways.</summary>
+    /// <summary>Returns the first non-empty name. A request can identify a filesystem in several ways.</summary>
     private static string FirstOf(params string[] names) => names.FirstOrDefault(name => name.Length > 0, "");
 }

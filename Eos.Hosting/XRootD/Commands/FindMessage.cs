@@ -4,7 +4,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`find`, and `du`, which clients send as one.</summary>
+/// <summary>Translates protobuf <c>find</c> requests, also used for <c>du</c>, to command line arguments.</summary>
 internal static class FindMessage
 {
     private const int SecondsOfDay = 24 * 3600;
@@ -41,7 +41,7 @@ internal static class FindMessage
         (56, "--skip-version-dirs"),
     ];
 
-    /// <summary>Numbers that count only with a flag, because 0 is not sent.</summary>
+    /// <summary>Numeric fields that apply only if their flag is set, because protobuf omits a value of 0.</summary>
     private static readonly (int Flag, int Field, string Option)[] Numbers =
     [
         (25, 38, "-uid"),
@@ -81,7 +81,7 @@ internal static class FindMessage
             .Path(find.Text(43));
     }
 
-    /// <summary>Clients turn days into a time, which is some moments ago by now.</summary>
+    /// <summary>Converts a timestamp back to the whole number of days that the client computed it from.</summary>
     public static string DaysSince(ulong second, char sign) =>
         second == 0
             ? ""

@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`access …`, `config …` and `debug …`</summary>
+/// <summary>Translates protobuf access, config and debug requests to command line arguments.</summary>
 internal static class InstanceMessages
 {
     private static readonly string[] Rules = ["", "redirect", "stall", "limit"];

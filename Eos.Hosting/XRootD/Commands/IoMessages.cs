@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`io …`</summary>
+/// <summary>Translates protobuf <c>io</c> requests to command line arguments.</summary>
 internal static class IoMessages
 {
     public static CommandArguments Parse(Fields io) =>

@@ -2,12 +2,12 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>Commands that come as keys and values, in words of the command line.</summary>
+/// <summary>Translates commands that arrive as key-value pairs to command line arguments.</summary>
 internal static class KeyedCommands
 {
     private const string Option = "mgm.option";
 
-    /// <exception cref="EosException">EINVAL: something is missing. ENOTSUP: there is no such command.</exception>
+    /// <exception cref="EosException">EINVAL: an argument is missing. ENOTSUP: the command is unknown.</exception>
     public static CommandArguments Parse(CommandKeys keys) =>
         keys["mgm.cmd"] switch
         {
@@ -19,7 +19,7 @@ internal static class KeyedCommands
                 .Path(keys.Path()),
             "mkdir" => WithLetters(new("mkdir"), keys[Option], "p").Path(keys.Path()),
             "rmdir" => new CommandArguments("rmdir").Path(keys.Path()),
-            // a client asks whether it can go there
+            // The client only checks that it can enter the directory.
             "cd" => new CommandArguments("ls").Flag("-d").Flag("-s").Path(keys.Path().TrimEnd('/') + "/"),
             "rm" => WithLetters(new("rm"), keys[Option], "r")
                 .Flag("--no-confirmation")
@@ -51,13 +51,13 @@ internal static class KeyedCommands
                 .OptionalText(keys.Text("mgm.rtlog.filter")),
             "vid" => KeyedVidCommands.Parse(keys),
             "access" => Access(keys),
-            // the command line says of these what does something like them
+            // For these commands, the command line suggests an alternative.
             "archive" or "backup" or "fusex" or "monit" => new(keys["mgm.cmd"]),
             var verb when ClientOnly.ReasonOf(verb) is not null => throw ClientOnly.Refuse(verb),
             var other => throw new EosException(Errno.NotSupported, $"there is no command '{other}'"),
         };
 
-    /// <summary>Options of one letter, with or without dashes, in any order; others are ignored.</summary>
+    /// <summary>Adds each known single-letter option that the client sent. Other characters are ignored.</summary>
     public static CommandArguments WithLetters(CommandArguments args, string sent, string known) =>
         known.Aggregate(args, (all, letter) => all.Flag($"-{letter}", sent.Contains(letter, StringComparison.Ordinal)));
 
@@ -124,7 +124,7 @@ internal static class KeyedCommands
         }
     }
 
-    /// <summary>A limit comes as a delay whose type says what is limited.</summary>
+    /// <summary>Adds the arguments of an access rule. A limit arrives as a stall whose type names the limit.</summary>
     private static CommandArguments AccessRule(CommandArguments args, bool isSet, CommandKeys keys)
     {
         var type = keys.Text("mgm.access.type");
@@ -144,7 +144,7 @@ internal static class KeyedCommands
         return args.OptionalText(type);
     }
 
-    /// <summary>EINVAL</summary>
+    /// <summary>Creates the EINVAL error for an unknown subcommand.</summary>
     public static EosException Unknown(string noun, string verb) =>
         new(Errno.Invalid, $"{noun} has no command '{verb}'");
 }

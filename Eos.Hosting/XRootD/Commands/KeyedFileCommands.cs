@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`file …` as keys and values.</summary>
+/// <summary>Translates key-value <c>file</c> commands to command line arguments.</summary>
 internal static class KeyedFileCommands
 {
     public static CommandArguments Parse(CommandKeys keys)
@@ -75,18 +75,18 @@ internal static class KeyedFileCommands
         bool IsSet(string key) => keys[key].Length > 0;
     }
 
-    /// <summary>A file by its number, or by its path.</summary>
+    /// <summary>Returns the target file as <c>fid:ID</c> if an id was sent, or else as a path.</summary>
     public static string FileOf(CommandKeys keys, string path = "mgm.path") =>
         keys["mgm.file.id"] is { Length: > 0 } number ? $"fid:{number}" : keys.Path(path);
 
-    /// <summary>How long it is until then, in seconds.</summary>
-    /// <param name="second">Counted from 1970. Anything else is left as it is, for the command to refuse.</param>
+    /// <summary>Converts an expiry time to the remaining lifetime in seconds.</summary>
+    /// <param name="second">A Unix time. Other text is passed through for the command to reject.</param>
     public static string LifetimeUntil(string second) =>
         long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var end)
             ? string.Create(CultureInfo.InvariantCulture, $"{end - SystemClock.Instance.Now.Seconds}s")
             : second;
 
-    /// <summary>Clients send -1 where nothing was typed.</summary>
+    /// <summary>Returns a count, or empty for -1, which clients send if the user gave none.</summary>
     public static string Count(string sent) => sent == "-1" ? "" : sent;
 
     private static CommandArguments Touch(CommandArguments args, CommandKeys keys) =>
@@ -99,8 +99,8 @@ internal static class KeyedFileCommands
             keys["mgm.file.touch.wildcard"]
         );
 
-    /// <param name="order">`lock`, `unlock` or nothing.</param>
-    /// <param name="anybody">For whom the lock does not count: `user` or `app`.</param>
+    /// <param name="order">The lock operation: <c>lock</c>, <c>unlock</c> or empty.</param>
+    /// <param name="anybody">The part of the lock's owner that is a wildcard: <c>user</c> or <c>app</c>.</param>
     public static CommandArguments Touch(
         CommandArguments args,
         string file,

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`find` as keys and values, which has a letter for each option.</summary>
+/// <summary>Translates key-value <c>find</c> commands, with a letter per option, to command line arguments.</summary>
 internal static class KeyedFindCommand
 {
     private static readonly (char Letter, string Option)[] Flags =
@@ -55,7 +55,7 @@ internal static class KeyedFindCommand
     private static ulong TimeOf(string second) =>
         ulong.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var time) ? time : 0;
 
-    /// <summary>Names are sent with stars, and looked for by regular expressions.</summary>
+    /// <summary>Converts a name with <c>*</c> wildcards to the regular expression that <c>find</c> expects.</summary>
     private static string PatternOf(string name) =>
         name.Length == 0 ? "" : $"^{Regex.Escape(name).Replace(@"\*", ".*", StringComparison.Ordinal)}$";
 }

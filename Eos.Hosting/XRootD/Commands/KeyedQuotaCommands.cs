@@ -1,6 +1,6 @@
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`quota …` as keys and values.</summary>
+/// <summary>Translates key-value <c>quota</c> commands to command line arguments.</summary>
 internal static class KeyedQuotaCommands
 {
     public static CommandArguments Parse(CommandKeys keys)

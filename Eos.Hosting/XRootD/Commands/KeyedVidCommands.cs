@@ -1,9 +1,9 @@
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`vid …` as keys and values.</summary>
+/// <summary>Translates key-value <c>vid</c> commands to command line arguments.</summary>
 internal static class KeyedVidCommands
 {
-    /// <summary>Stands for all names that a way of authentication proves.</summary>
+    /// <summary>The pattern that matches every name authenticated by a protocol.</summary>
     private const string ByName = "<pwd>";
 
     public static CommandArguments Parse(CommandKeys keys)
@@ -18,7 +18,7 @@ internal static class KeyedVidCommands
         };
     }
 
-    /// <summary>To disable a way of authentication, clients remove what is said of all its names.</summary>
+    /// <summary>Translates <c>vid rm</c>. Clients disable a protocol by removing its wildcard mapping.</summary>
     private static CommandArguments Remove(string key) =>
         key.IndexOf($":\"{ByName}\":", StringComparison.Ordinal) is var end and > 0
             ? new CommandArguments("vid", "disable").Text(key[..end], "")
@@ -53,7 +53,7 @@ internal static class KeyedVidCommands
             : args.Text("-gids", "").Text(keys["mgm.vid.target.gid"], "users or groups");
     }
 
-    /// <summary>Clients also say so that a way of authentication counts, or that a machine is a gateway.</summary>
+    /// <summary>Translates <c>vid set map</c>, which clients also use to enable a protocol or add a gateway.</summary>
     private static CommandArguments Map(CommandKeys keys)
     {
         var way = keys["mgm.vid.auth"];

@@ -3,15 +3,15 @@ using Eos.Kernel;
 namespace Eos.Host.XRootD.Commands;
 
 /// <summary>
-/// Commands that come as messages of protobuf, in words of the command line. All numbers of fields and values are those
-/// of EOS.
+/// Translates commands that arrive as protobuf messages to command line arguments. All field numbers and enum values
+/// are those of CERN's EOS.
 /// </summary>
 internal static class MessageCommands
 {
     public const int Format = 1,
         Comment = 30;
 
-    /// <summary>Each command is a field of the request.</summary>
+    /// <summary>The parser for each command, by the number of its field in the request.</summary>
     private static readonly (int Field, Func<Fields, CommandArguments> Parse)[] Table =
     [
         (2, UserMessages.Acl),
@@ -39,7 +39,7 @@ internal static class MessageCommands
         (54, _ => new("devices")),
     ];
 
-    /// <exception cref="EosException">EINVAL: something is missing. ENOTSUP: there is no such command.</exception>
+    /// <exception cref="EosException">EINVAL: an argument is missing. ENOTSUP: the command is unknown.</exception>
     public static CommandArguments Parse(Fields request)
     {
         foreach (var (field, parse) in Table)
@@ -51,8 +51,8 @@ internal static class MessageCommands
         throw new EosException(Errno.NotSupported, "there is no such command");
     }
 
-    /// <summary>The one sub-command that is there.</summary>
-    /// <exception cref="EosException">ENOTSUP: there is none that is known.</exception>
+    /// <summary>Parses the subcommand whose field is set.</summary>
+    /// <exception cref="EosException">ENOTSUP: no known subcommand is set.</exception>
     public static CommandArguments ParseOne(
         string noun,
         Fields command,
@@ -65,20 +65,20 @@ internal static class MessageCommands
         throw new EosException(Errno.NotSupported, $"{noun} has no such command");
     }
 
-    /// <summary>The name of a value; an unknown value is ENOTSUP.</summary>
+    /// <summary>Returns the name of an enum field's value. Throws ENOTSUP if the value is unknown.</summary>
     public static string NameOf(Fields command, int field, params string[] names) =>
         command.UInt(field) is var value && value < (ulong)names.Length
             ? names[value]
             : throw new EosException(Errno.NotSupported, $"the command has no such value as {value}");
 
-    /// <summary>Adds an option for each field that is set.</summary>
+    /// <summary>Adds an option for each boolean field that is true.</summary>
     public static CommandArguments WithFlags(
         CommandArguments args,
         Fields command,
         params (int Field, string Option)[] flags
     ) => flags.Aggregate(args, (all, flag) => all.Flag(flag.Option, command.Flag(flag.Field)));
 
-    /// <summary>Adds an option with the text of each field that has one.</summary>
+    /// <summary>Adds an option with a value for each non-empty string field.</summary>
     public static CommandArguments WithTexts(
         CommandArguments args,
         Fields command,

@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`ns …`</summary>
+/// <summary>Translates protobuf <c>ns</c> requests to command line arguments.</summary>
 internal static class NamespaceMessages
 {
     public static CommandArguments Parse(Fields ns) =>
@@ -85,7 +85,7 @@ internal static class NamespaceMessages
         };
     }
 
-    /// <summary>With a user or group its usage is set, else all usage is counted again.</summary>
+    /// <summary>Builds a command that sets the usage of a user or group, or else recomputes all usage.</summary>
     private static CommandArguments Quota(Fields quota)
     {
         var node = DirectoryOf(quota, 1);

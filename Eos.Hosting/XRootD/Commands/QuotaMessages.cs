@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`quota …`</summary>
+/// <summary>Translates protobuf <c>quota</c> requests to command line arguments.</summary>
 internal static class QuotaMessages
 {
     public static CommandArguments Parse(Fields quota) =>

@@ -3,13 +3,13 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`recycle …`</summary>
+/// <summary>Translates protobuf <c>recycle</c> requests to command line arguments.</summary>
 internal static class RecycleMessages
 {
     public static CommandArguments Parse(Fields recycle) =>
         ParseOne("recycle", recycle, (1, List), (2, Purge), (3, Restore), (4, Configure));
 
-    /// <summary>Without details it is how full the bin is.</summary>
+    /// <summary>Translates a list request. Without the details flag, it shows only the usage of the bin.</summary>
     private static CommandArguments List(Fields list) =>
         list.Flag(1)
             ? new CommandArguments("recycle", "ls")
@@ -36,7 +36,7 @@ internal static class RecycleMessages
             "add-bin" or "remove-bin" => CommandArguments.PathOf(config.Text(2)),
             "lifetime" => string.Create(CultureInfo.InvariantCulture, $"{config.UInt(3)}s"),
             "ratio" => config.Fraction(4),
-            // clients send the number of files as a size, too
+            // Clients may also send the number of files in the size field.
             "inodes" when config.UInt(6) > 0 => config.Number(6),
             _ => config.UInt(5).ToString(CultureInfo.InvariantCulture),
         };

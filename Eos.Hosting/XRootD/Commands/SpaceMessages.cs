@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`space …`</summary>
+/// <summary>Translates protobuf <c>space</c> requests to command line arguments.</summary>
 internal static class SpaceMessages
 {
     public static CommandArguments Parse(Fields space) =>

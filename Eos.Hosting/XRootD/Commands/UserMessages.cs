@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>Small commands of users: `acl`, `rm`, `route`, `token`, `df`.</summary>
+/// <summary>Translates protobuf acl, rm, evict, route, token and df requests to command line arguments.</summary>
 internal static class UserMessages
 {
     public static CommandArguments Acl(Fields acl)
@@ -10,7 +10,7 @@ internal static class UserMessages
         const int list = 1;
         var ofSys = acl.Flag(3);
         var ofUser = acl.Flag(4);
-        // both are the default
+        // Selecting both is the default, and needs no option.
         var args = new CommandArguments("acl").Flag("--sys", ofSys && !ofUser).Flag("--user", ofUser && !ofSys);
         if (acl.UInt(1) == list)
             return args.Flag("-l").Path(acl.Text(6));
@@ -20,7 +20,7 @@ internal static class UserMessages
             .Path(acl.Text(6));
     }
 
-    /// <summary>The client has asked its user before.</summary>
+    /// <summary>Translates an <c>rm</c> request. The client has already asked the user for confirmation.</summary>
     public static CommandArguments Remove(Fields remove)
     {
         var args = WithFlags(new CommandArguments("rm"), remove, (1, "-r"), (2, "-F"), (6, "-n"), (7, "--no-globbing"))

@@ -2,7 +2,7 @@ using static Eos.Host.XRootD.Commands.MessageCommands;
 
 namespace Eos.Host.XRootD.Commands;
 
-/// <summary>`group …` and `node …`</summary>
+/// <summary>Translates protobuf <c>group</c> and <c>node</c> requests to command line arguments.</summary>
 internal static class ViewMessages
 {
     public static CommandArguments Group(Fields group) =>
@@ -45,7 +45,7 @@ internal static class ViewMessages
         return new CommandArguments(noun, "ls").Flag(option, option.Length > 0);
     }
 
-    /// <summary>Newer clients change proxy groups as a key whose value begins with + or -, or is `clear`.</summary>
+    /// <summary>Translates node config. Newer clients also use it for proxy groups: +NAME, -NAME or clear.</summary>
     private static CommandArguments ConfigureNode(Fields config)
     {
         var node = config.Text(1);

@@ -3,26 +3,26 @@ using System.Collections.Concurrent;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Files that clients have opened here for another server to fetch. That server has no capability: it shows the key
-/// that the client has made up, once.
+/// Tracks files that clients opened on this node as the source of a third-party copy. The destination server has no
+/// capability. It presents a single-use key that the client chose.
 /// </summary>
 internal sealed class CopyGrants
 {
-    /// <summary>The server may come before its client has told of it, or some time after.</summary>
+    /// <summary>The lifetime of a grant. The destination server may arrive before or after the client's open.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
     private const int Max = 10_000;
     private const int ShortestKey = 16;
 
     private readonly ConcurrentDictionary<(string Key, string Path), TaskCompletionSource<string>> _grants = new();
 
-    /// <summary>Lets the holder of the key read what the capability is for.</summary>
+    /// <summary>Allows the holder of the key to read the file that the capability covers.</summary>
     public void Add(string key, string path, string capability)
     {
         if (key.Length >= ShortestKey)
             Find(key, path)?.TrySetResult(capability);
     }
 
-    /// <summary>The capability that belongs to the key; null: nobody has told of it in time.</summary>
+    /// <summary>Waits for the capability granted under a key, and removes it. Returns null on timeout.</summary>
     public async Task<string?> TakeAsync(string key, string path, CancellationToken cancel)
     {
         if (key.Length < ShortestKey || Find(key, path) is not { } grant)

@@ -7,21 +7,21 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// A third-party copy to this server: the client has opened the target here, and names the source. Its first `sync`
-/// asks whether all is ready, the second starts the copy and is answered at its end.
+/// A third-party copy to this server. The client opens the target here and names the source. Its first <c>sync</c>
+/// checks readiness; the second runs the copy and returns when the copy is complete.
 /// </summary>
-/// <param name="source">With the key that the client has told the source too.</param>
+/// <param name="source">The source URL, with the key that the client also gave to the source server.</param>
 internal sealed class CopyOrder(SourceUrl source, RootSession client)
 {
     private const int MaxRedirects = 16;
 
     private bool _isReady;
 
-    /// <summary>All bytes are here: the file may be closed.</summary>
+    /// <summary>Whether all data has been copied, so that the file may be closed.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Null: the open file is no target of a copy.</summary>
-    /// <exception cref="EosException">ENOTSUP: a source of another protocol.</exception>
+    /// <summary>Returns the copy that an open requests, or null if the file is not the target of a copy.</summary>
+    /// <exception cref="EosException">ENOTSUP: the source uses another protocol.</exception>
     public static CopyOrder? Find(RootPath path, RootSession client)
     {
         if (path.Value("tpc.src") is not { Length: > 0 } named)
@@ -33,7 +33,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         var (host, port) = RootHost.Parse(server) ?? (server, SourceUrl.DefaultPort);
         var file = path.Value("tpc.lfn") is { Length: > 0 } other ? other : path.Path;
 
-        // the keys behind the source's path, such as its token, come with tabs between them
+        // The source's query parameters, such as its token, arrive separated by tabs.
         var query = RootPath
             .ParseQuery(path.Value("tpc.scgi").Replace('\t', '&'))
             .SetItem("tpc.key", path.Value("tpc.key"))
@@ -41,8 +41,8 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         return new CopyOrder(new SourceUrl(host, port, file, query, protocol.EndsWith('s')), client);
     }
 
-    /// <summary>Null: all is well so far.</summary>
-    /// <param name="write">Stores bytes in the target at an offset.</param>
+    /// <summary>Handles a <c>sync</c> on the target. Returns the error, or null on success.</summary>
+    /// <param name="write">Writes data to the target at an offset.</param>
     public async Task<TransferRefusal?> SyncAsync(
         Func<long, ReadOnlyMemory<byte>, CancellationToken, Task<TransferRefusal?>> write,
         TimeSpan timeout,
@@ -87,7 +87,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         TransferRefusal Refuse(Errno why, string text) => new(why, $"the source at {url.Server}: {text}");
     }
 
-    /// <summary>XRootD's servers know clients by their process and the name of their machine.</summary>
+    /// <summary>Returns the client's process and host name, by which XRootD servers identify clients.</summary>
     private async Task<string> OriginAsync(CancellationToken cancel)
     {
         try

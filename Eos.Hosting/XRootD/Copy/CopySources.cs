@@ -4,20 +4,20 @@ using System.Net.NetworkInformation;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Where a third-party copy may connect to. A client must not reach by this server what it can't reach itself: services
-/// of this machine, and link-local addresses, such as those by which clouds tell machines their secrets.
+/// Restricts the addresses that a third-party copy may connect to. A client must not use this server to reach what it
+/// cannot reach itself: this machine's local services, and link-local addresses such as cloud metadata services.
 /// </summary>
-/// <param name="client">Who orders the copy.</param>
-/// <param name="dataPort">Where it has reached this node's data port.</param>
+/// <param name="client">The address of the client that requests the copy.</param>
+/// <param name="dataPort">The endpoint at which the client reached this node's data port.</param>
 /// <param name="own">The addresses of this machine.</param>
 internal sealed class CopySources(IPAddress client, IPEndPoint dataPort, IReadOnlyCollection<IPAddress> own)
 {
-    /// <summary>The port for names at which the client has ordered the copy; 0: none.</summary>
+    /// <summary>The namespace port at which the client requested the copy, or 0 if there is none.</summary>
     public int NamePort { get; init; }
 
     public static CopySources For(RootSession session) => For(IPAddress.Parse(session.Host), session.LocalEnd, 0);
 
-    /// <summary>With the addresses that the machine has now.</summary>
+    /// <summary>Creates the policy from the machine's current addresses.</summary>
     public static CopySources For(IPAddress client, IPEndPoint dataPort, int namePort) =>
         new(
             client,
@@ -33,7 +33,7 @@ internal sealed class CopySources(IPAddress client, IPEndPoint dataPort, IReadOn
             NamePort = namePort,
         };
 
-    /// <summary>Where to connect for a source; null: nowhere.</summary>
+    /// <summary>Returns the endpoint to connect to for a source, or null if the source is not allowed.</summary>
     public IPEndPoint? Admit(IPEndPoint source)
     {
         var address = Plain(source.Address);
@@ -46,14 +46,14 @@ internal sealed class CopySources(IPAddress client, IPEndPoint dataPort, IReadOn
         if (!IsOwn(address) || IsOwn(Plain(client)))
             return source;
 
-        // a copy between two files of this node
+        // Allow a copy between two files on this node.
         var isOpen = source.Port != 0 && (source.Port == dataPort.Port || source.Port == NamePort);
         return isOpen ? new IPEndPoint(dataPort.Address, source.Port) : null;
     }
 
     private bool IsOwn(IPAddress address) => IPAddress.IsLoopback(address) || own.Select(Plain).Contains(address);
 
-    /// <summary>One spelling for each address: not mapped to IPv6, and without a zone.</summary>
+    /// <summary>Normalizes an address by removing any IPv4-to-IPv6 mapping and zone id.</summary>
     private static IPAddress Plain(IPAddress address) =>
         address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : new IPAddress(address.GetAddressBytes());
 }

@@ -6,13 +6,13 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>A file at another server of `root://`, which is read once from its beginning to its end.</summary>
+/// <summary>A file on another XRootD server, which is read once, sequentially.</summary>
 internal sealed class RemoteFile(SourceConnection connection, uint handle, long length)
 {
     private const int ReadLength = 8 << 20;
     private const int BufferLength = 1 << 20;
 
-    /// <summary>Opens the file; without one, the result says where the server redirects to.</summary>
+    /// <summary>Opens the file. If the server redirects, returns no file and the new URL.</summary>
     public static async Task<(RemoteFile? File, SourceUrl Url)> OpenAsync(SourceConnection connection, SourceUrl url)
     {
         const OpenOptions options = OpenOptions.Read | OpenOptions.ReturnStat;
@@ -33,7 +33,7 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         return (new RemoteFile(connection, BinaryPrimitives.ReadUInt32BigEndian(answer), size), url);
     }
 
-    /// <summary>Null: the other file has all bytes.</summary>
+    /// <summary>Copies the whole file by calling <c>write</c>. Returns the write error, or null on success.</summary>
     public async Task<TransferRefusal?> CopyAsync(
         Func<long, ReadOnlyMemory<byte>, CancellationToken, Task<TransferRefusal?>> write,
         CancellationToken cancel

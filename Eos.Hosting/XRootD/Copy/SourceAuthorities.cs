@@ -4,20 +4,20 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Who may vouch for another server: authorities of the system and of the grid.</summary>
-/// <param name="configured">The node's own file or folder of authorities; empty: none.</param>
+/// <summary>Validates a source server's certificate using the system and grid certificate authorities.</summary>
+/// <param name="configured">The node's own file or folder of CA certificates, or empty for none.</param>
 internal sealed class SourceAuthorities(string configured)
 {
     private const string DefaultFolder = "/etc/grid-security/certificates";
 
-    /// <summary>A folder of the grid has a thousand files: they are not read for each copy.</summary>
+    /// <summary>The cache lifetime of the CA certificates. A grid folder has about a thousand files to read.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
 
     private readonly Lock _reading = new();
     private X509Certificate2Collection _known = [];
     private long _until;
 
-    /// <summary>Whether the certificate has the server's name, is valid now, and comes from an authority.</summary>
+    /// <summary>Checks that a certificate matches the server's name, is valid now and has a trusted issuer.</summary>
     public bool Trust(X509Certificate? certificate, X509Chain? sent, SslPolicyErrors errors)
     {
         if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 shown)
@@ -55,7 +55,7 @@ internal sealed class SourceAuthorities(string configured)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            // a file that can't be read vouches for nobody
+            // An unreadable file only means that its authorities are not trusted.
         }
     }
 }

@@ -9,10 +9,8 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>A connection to the source of a third-party copy, with one request at a time.</summary>
-/// <remarks>
-/// Nothing that the client has chosen is sent before the other side has answered as a server of `root://` does.
-/// </remarks>
+/// <summary>A connection to the source of a third-party copy. It handles one request at a time.</summary>
+/// <remarks>No client-supplied data is sent until the peer has completed the XRootD handshake.</remarks>
 internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cancel) : IDisposable
 {
     private const int MaxText = 64 << 10;
@@ -36,8 +34,8 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     }
 
     /// <summary>Connects and logs in.</summary>
-    /// <exception cref="EosException">The other side refuses.</exception>
-    /// <exception cref="InvalidDataException">It may not be asked, or does not speak this protocol.</exception>
+    /// <exception cref="EosException">The server returned an error.</exception>
+    /// <exception cref="InvalidDataException">The address is not allowed, or does not speak XRootD.</exception>
     public async Task OpenAsync(SourceUrl url, CopySources sources, SourceAuthorities authorities)
     {
         _stream = await ConnectAsync(url, sources);
@@ -52,7 +50,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             await SecureAsync(url.Host, authorities);
     }
 
-    /// <summary>A short answer or a redirect. A server that says "wait" is asked again.</summary>
+    /// <summary>Sends a request, and returns its short response or a redirect. Retries on a "wait" response.</summary>
     public async Task<Reply> AskAsync(RequestCode code, byte[] parameters, byte[] payload)
     {
         for (var waits = 0; waits < MaxWaits; waits++)
@@ -80,7 +78,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         await _stream.WriteAsync(request, Deadline());
     }
 
-    /// <summary>The head of the next answer, which may be announced first. Its body follows.</summary>
+    /// <summary>Reads the next response header, skipping any notice of a delayed response. The body follows.</summary>
     public async Task<(ResponseStatus Status, int Length)> ReadHeadAsync()
     {
         var head = new byte[ResponseWriter.HeadLength];
@@ -92,7 +90,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             if (status == ResponseStatus.WaitResponse)
                 await ReadBodyAsync(length);
             else if (status == ResponseStatus.Attention && length >= 2 * head.Length)
-                await FillAsync(head); // the head of the delayed answer is behind these bytes
+                await FillAsync(head); // The delayed response's header follows these bytes.
             else
                 return (status, length);
         }
@@ -110,10 +108,10 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     public async Task FillAsync(Memory<byte> into)
     {
         await _stream.ReadExactlyAsync(into, Deadline());
-        _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // time that the target takes is not the source's
+        _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // Time spent on the target must not time out the source.
     }
 
-    /// <summary>An error of the source keeps its errno and its text.</summary>
+    /// <summary>Converts an error response to an exception with the source's errno and message.</summary>
     public static EosException RefusalOf(Reply reply)
     {
         if (reply is not { Status: ResponseStatus.Error, Body.Length: > 4 })
@@ -122,7 +120,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         return new EosException(RootErrors.ErrnoOf((RootError)number) ?? Errno.Communication, text);
     }
 
-    /// <summary>The body of an error or a redirect.</summary>
+    /// <summary>Parses the body of an error or redirect response.</summary>
     public static (int Number, string Text) NumberAndText(Reply reply) =>
         reply.Body.Length < 4
             ? throw new InvalidDataException("this is no XRootD server")
@@ -131,7 +129,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
                 Encoding.UTF8.GetString(reply.Body.Span[4..]).TrimEnd('\0')
             );
 
-    /// <summary>Connects to an address that was checked, and not to the name, which could change its meaning.</summary>
+    /// <summary>Connects to a checked address rather than to the name, which could resolve differently later.</summary>
     private async Task<Stream> ConnectAsync(SourceUrl url, CopySources sources)
     {
         Exception failure = new InvalidDataException("no copies are fetched from this address");
@@ -159,7 +157,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         throw failure;
     }
 
-    /// <summary>When TLS begins, as the URL or the server wants it.</summary>
+    /// <summary>Negotiates whether and when TLS starts, as required by the URL or the server.</summary>
     private async Task<TlsStart> AgreeOnTlsAsync(SourceUrl url)
     {
         const byte ableTls = 2,
@@ -170,7 +168,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         var parameters = new byte[16];
         BinaryPrimitives.WriteInt32BigEndian(parameters, RootConnection.Version);
         parameters[4] = (byte)(url.IsSecure ? ableTls | wantsTls : ableTls);
-        parameters[5] = copyFollows; // a server may want TLS for third-party copies only
+        parameters[5] = copyFollows; // A server may require TLS only for third-party copies.
         var answer = (await AskAsync(RequestCode.Protocol, parameters, [])).Body;
         var flags = answer.Length >= 8 ? BinaryPrimitives.ReadInt32BigEndian(answer.Span[4..]) : 0;
         if ((flags & beforeLogin) != 0)
@@ -187,7 +185,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = CertifiedName(host),
-            // the source must not make this server fetch from addresses that its certificate names
+            // The source must not be able to make this server fetch URLs named in its certificate.
             CertificateChainPolicy = new X509ChainPolicy
             {
                 DisableCertificateDownloads = true,
@@ -201,7 +199,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         await secure.AuthenticateAsClientAsync(options, Deadline());
     }
 
-    /// <summary>XRootD's library writes addresses of IPv4 as mapped to IPv6, which no certificate does.</summary>
+    /// <summary>Returns the name to verify. XRootD uses IPv4-mapped addresses, but certificates do not.</summary>
     private static string CertifiedName(string host)
     {
         if (!IPAddress.TryParse(host, out var address))
@@ -216,8 +214,8 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         var login = new byte[16];
         BinaryPrimitives.WriteInt32BigEndian(login, Environment.ProcessId);
         "eos"u8.CopyTo(login.AsSpan(4));
-        login[13] = 1; // takes whole URLs in redirects
-        login[14] = 0x85; // takes delayed answers, and the newest form of answers
+        login[13] = 1; // Accepts full URLs in redirects.
+        login[14] = 0x85; // Accepts delayed responses and the newest response format.
         var answer = (await AskAsync(RequestCode.Login, login, [])).Body;
         if (answer.Length <= sessionLength)
             return;
@@ -248,7 +246,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         return new Reply(status, await ReadBodyAsync(length));
     }
 
-    /// <summary>Starts the time for the next step.</summary>
+    /// <summary>Restarts the timeout for the next operation.</summary>
     private CancellationToken Deadline()
     {
         _deadline.CancelAfter(timeout);

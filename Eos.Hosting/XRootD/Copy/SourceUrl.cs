@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>The source of a third-party copy. Its query may have a token: it is not for logs or error texts.</summary>
-/// <param name="IsSecure">It is reached by TLS only.</param>
+/// <summary>The source URL of a third-party copy. Never show its query, which may contain a token.</summary>
+/// <param name="IsSecure">Whether TLS is required.</param>
 internal sealed record SourceUrl(
     string Host,
     int Port,
@@ -16,15 +16,15 @@ internal sealed record SourceUrl(
 
     public string Server => RootHost.Write((Host, Port));
 
-    /// <summary>What an open asks for.</summary>
+    /// <summary>The path and query string to send in an open request.</summary>
     public string PathAndQuery => $"{Path}?{string.Join('&', Query.Select(pair => $"{pair.Key}={pair.Value}"))}";
 
-    /// <summary>The bearer token in the query; empty: none.</summary>
+    /// <summary>The bearer token in the query, or empty if there is none.</summary>
     public string Token => Uri.UnescapeDataString(Query.GetValueOrDefault("authz", "")).Split(' ')[^1];
 
-    /// <summary>Where a redirect leads. What began with TLS keeps it.</summary>
-    /// <param name="port">Below zero: the text is a whole URL.</param>
-    /// <exception cref="InvalidDataException">It leads to no server of this protocol.</exception>
+    /// <summary>Returns the URL that a redirect leads to. A TLS requirement is preserved.</summary>
+    /// <param name="port">The target port, or a negative value if the text is a full URL.</param>
+    /// <exception cref="InvalidDataException">The target is not an XRootD URL.</exception>
     public SourceUrl Redirect(int port, string text)
     {
         var parts = text.Split('?');

@@ -6,14 +6,14 @@ using Eos.Identity;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// `xrdcp -r` 5.5 appends names to the whole URL, so they land behind the token: it uploads `tree/d/f` as
-/// `/eos/dev/f?authz=TOKEN/tree/d`. Tokens have no slash, which shows where the names begin.
+/// Works around <c>xrdcp -r</c> 5.5, which appends names to the whole URL, after the token: it uploads <c>tree/d/f</c>
+/// as <c>/eos/dev/f?authz=TOKEN/tree/d</c>. Tokens contain no slash, so the first one marks the start of the names.
 /// </summary>
 internal static class TreeCopy
 {
     private const int WholeUrl = -1;
 
-    /// <summary>Sends the client to the URL that it means; null: its URL is in order.</summary>
+    /// <summary>Returns a redirect to the intended URL, or null if the URL needs no correction.</summary>
     public static Reply? Redirect(Request open, (string Host, int Port) here)
     {
         var value = RootPath.Parse(open.Text).Value("authz");

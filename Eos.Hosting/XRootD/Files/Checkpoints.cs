@@ -4,7 +4,7 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>`chkpoint`: changes that count together, or not at all. `xrdcp --zip-append` uses it.</summary>
+/// <summary>Implements <c>chkpoint</c> (atomic sets of changes), which <c>xrdcp --zip-append</c> uses.</summary>
 internal static class Checkpoints
 {
     private const int ActionAt = 19;
@@ -14,7 +14,7 @@ internal static class Checkpoints
     private const byte RollBack = 3;
     private const byte Execute = 4;
 
-    /// <summary>Whether its payload is the head of a write or a truncate, which is then served as any other.</summary>
+    /// <summary>Checks whether the payload is the header of a write or truncate, to be served normally.</summary>
     public static bool Wraps(Request request) =>
         request is { Code: RequestCode.Checkpoint, PayloadLength: Request.HeadLength }
         && request.Byte(ActionAt) == Execute;
@@ -46,7 +46,7 @@ internal static class Checkpoints
         }
     }
 
-    /// <summary>The most that a checkpoint may save of older bytes, and what it has: those are never touched.</summary>
+    /// <summary>Reports a checkpoint's max size and its usage, which is 0 as old data is never overwritten.</summary>
     private static Reply Limits()
     {
         var limits = new byte[8];

@@ -6,8 +6,8 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <remarks>
-/// A writer whose connection has broken opens its file here again, and sends only what was not answered. It takes any
-/// error for the end of its copy.
+/// After a lost connection, a writer reopens its file at this port and resends only unacknowledged writes. Any error
+/// makes it abort its copy.
 /// </remarks>
 internal sealed partial class DataRequests
 {
@@ -139,7 +139,7 @@ internal sealed partial class DataRequests
     )
     {
         var open = new OpenFile(file, path) { Attributes = new OpenAttributes(gateway, capability) };
-        open.File.Share?.Dispose(); // of its earlier connection
+        open.File.Share?.Dispose(); // Release the share held for the previous connection.
         open.File.Share = share;
         var handle = (uint)Interlocked.Increment(ref _lastHandle);
         _files[handle] = open;

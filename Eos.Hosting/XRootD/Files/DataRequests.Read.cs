@@ -6,13 +6,13 @@ namespace Eos.Host.XRootD;
 
 internal sealed partial class DataRequests
 {
-    /// <summary>The largest range that clients ask for, with its head, fills the buffer of an answer.</summary>
+    /// <summary>The size of a <c>readv</c> response buffer, which holds the largest range and its header.</summary>
     private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeadLength;
 
-    /// <summary>Small ranges leave in parts: the client takes one while the next is read.</summary>
+    /// <summary>The max batch of small ranges, so the client can process one batch while the next is read.</summary>
     private const int VectorPart = 64 << 10;
 
-    /// <param name="withSums">`pgread`: each page comes with its checksum.</param>
+    /// <param name="withSums">Whether to send a checksum with each page, as for <c>pgread</c>.</param>
     private async Task<Reply?> ReadAsync(Request request, bool withSums, CancellationToken cancel)
     {
         var file = Find(request.Handle);
@@ -52,7 +52,7 @@ internal sealed partial class DataRequests
         }
     }
 
-    /// <summary>Ranges of several files, each behind a copy of the 16 bytes that have asked for it.</summary>
+    /// <summary>Handles <c>readv</c>, which may span files. Each range follows its 16-byte request header.</summary>
     private async Task<Reply?> ReadVectorAsync(Request request, CancellationToken cancel)
     {
         var ranges = FileRange.ParseAll(request.Payload.Span) ?? throw new EosException(Errno.Invalid, FileRange.Rule);
@@ -90,7 +90,7 @@ internal sealed partial class DataRequests
         }
     }
 
-    /// <summary>Less than the buffer only at the end of the file.</summary>
+    /// <summary>Fills the buffer from the file. Returns fewer bytes only at the end of the file.</summary>
     private static async Task<TransferOutcome<int>> FillAsync(
         ServedFile file,
         Memory<byte> into,

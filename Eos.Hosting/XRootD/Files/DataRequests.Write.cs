@@ -5,8 +5,8 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <remarks>
-/// Bytes are read from the connection and stored before the next request is read: a client that is faster than the disk
-/// waits, and no more than one run of bytes is in memory.
+/// Write data is stored before the next request is read. This throttles a client that is faster than the disk, and
+/// keeps at most one chunk in memory.
 /// </remarks>
 internal sealed partial class DataRequests
 {
@@ -36,7 +36,7 @@ internal sealed partial class DataRequests
         return ConfirmAsync([open], stored);
     }
 
-    /// <summary>Without the checksums of pages.</summary>
+    /// <summary>Returns the data length of a write, excluding page checksums.</summary>
     private static long LengthOf(Request write)
     {
         long length = write.PayloadLength;
@@ -58,7 +58,7 @@ internal sealed partial class DataRequests
         }
     }
 
-    /// <summary>Gives the answer to a write when its files are ready for it.</summary>
+    /// <summary>Returns the response to a write once its files are ready to acknowledge it.</summary>
     private async Task<Reply> ConfirmAsync(IEnumerable<OpenFile> files, Reply stored)
     {
         if (stored.Status is not (ResponseStatus.Ok or ResponseStatus.Status))
@@ -68,7 +68,7 @@ internal sealed partial class DataRequests
             await open.File.BeginTurnAsync(CancellationToken.None);
             try
             {
-                await Task.Yield(); // requests for other files are read while this one is synced
+                await Task.Yield(); // Lets requests for other files be read during the sync.
                 if (await open.File.PrepareAnswerAsync() is { } refusal)
                     return open.Refuse(refusal, session.Manager);
                 open.HasAnswer = true;
@@ -88,10 +88,10 @@ internal sealed partial class DataRequests
         CancellationToken cancel
     ) => await StoreAsync(open, request.Int64(8), request.PayloadLength, bytes, cancel) ?? Reply.Done;
 
-    /// <summary>`writev`: a list of ranges, then the bytes of all of them, which the head does not count.</summary>
+    /// <summary>Handles <c>writev</c>: a list of ranges, then their data, which the header's length excludes.</summary>
     private async Task<Reply> ReceiveVectorAsync(Request request, FrameReader bytes, CancellationToken cancel)
     {
-        // without the lengths nobody knows where the next request begins
+        // Without valid lengths, the start of the next request cannot be found.
         var ranges = FileRange.ParseAll(request.Payload.Span) ?? throw new InvalidDataException(FileRange.Rule);
         var refusal = default(Reply);
         var written = new HashSet<OpenFile>(ReferenceEqualityComparer.Instance);
@@ -118,7 +118,7 @@ internal sealed partial class DataRequests
         return refusal ?? await ConfirmAsync(written, Reply.Done);
     }
 
-    /// <summary>Stores as many bytes as come; null: it has. All of them are taken from the connection.</summary>
+    /// <summary>Stores write data, and returns an error reply or null. Consumes all the data even on failure.</summary>
     private async Task<Reply?> StoreAsync(
         OpenFile open,
         long at,
@@ -150,7 +150,7 @@ internal sealed partial class DataRequests
         }
     }
 
-    /// <summary>`pgwrite`: pages with a wrong checksum are not stored, and asked for again.</summary>
+    /// <summary>Handles <c>pgwrite</c>. Pages with a wrong checksum are not stored, and are requested again.</summary>
     private async Task<Reply> ReceivePagesAsync(
         Request request,
         OpenFile open,
@@ -167,7 +167,7 @@ internal sealed partial class DataRequests
         {
             for (var at = first; left > 0; )
             {
-                // a run ends where a page does
+                // Each chunk ends at a page boundary.
                 var max = Pages.LengthOf(at, RunLength - (int)(at % Pages.Size));
                 var packed = buffer.AsMemory(0, (int)Math.Min(left, max));
                 await bytes.ReadBytesAsync(packed);
@@ -196,7 +196,7 @@ internal sealed partial class DataRequests
             : Pages.Written(request.Stream, first, bad);
     }
 
-    /// <summary>Stores what lies between the damaged pieces.</summary>
+    /// <summary>Stores the data between the corrupt pages.</summary>
     private static async Task<TransferRefusal?> StoreAroundAsync(
         ServedFile file,
         long at,

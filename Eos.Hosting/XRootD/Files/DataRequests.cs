@@ -8,7 +8,7 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// The data port for one session: opens files by the capability that the port for names has put into the redirect.
+/// Serves a session at the XRootD data port, opening files by the capability in the namespace port's redirect.
 /// </summary>
 internal sealed partial class DataRequests(
     RootSession session,
@@ -23,10 +23,10 @@ internal sealed partial class DataRequests(
     int firstHandle
 ) : IRootRequests
 {
-    /// <summary>What is read or written at once; a block of the disk, which stays in the processor's cache.</summary>
+    /// <summary>The size of one read or write: a single block, which fits in the CPU cache.</summary>
     private const int RunLength = BlockTable.UsualBlockSize;
 
-    /// <summary>By handle.</summary>
+    /// <summary>The open files, by handle.</summary>
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
     private int _lastHandle = unchecked(firstHandle - 1);
 
@@ -59,12 +59,12 @@ internal sealed partial class DataRequests(
     public bool Blocks(Request request) =>
         request.Code switch
         {
-            RequestCode.Open => false, // asks the filesystem's actor first
+            RequestCode.Open => false, // First waits for the filesystem's actor.
             RequestCode.Close => _files.GetValueOrDefault(request.Handle)?.File is not ReadFile,
             _ => true,
         };
 
-    /// <summary>Files that are open for writing wait for their client; see <see cref="WaitingFiles"/>.</summary>
+    /// <summary>Hands files open for writing to <see cref="WaitingFiles"/>, in case the client reconnects.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var handle in _files.Keys)
@@ -84,7 +84,7 @@ internal sealed partial class DataRequests(
         if (!_files.TryRemove(request.Handle, out var open))
             return Reply.Error(RootError.FileNotOpen, "close does not refer to an open file");
         var file = open.File;
-        // once asked, the commit goes on also when the client is gone
+        // Once requested, the commit continues even if the client disconnects.
         await file.BeginTurnAsync(CancellationToken.None);
         try
         {
@@ -104,7 +104,7 @@ internal sealed partial class DataRequests(
         }
     }
 
-    /// <summary>Changes of a file that is there count now; the target of a copy fetches its bytes.</summary>
+    /// <summary>Commits the changes to an existing file, or advances the third-party copy to this file.</summary>
     private async Task<Reply> SyncAsync(ServedFile file, CancellationToken cancel)
     {
         if (file.Order is { } order)
@@ -137,7 +137,7 @@ internal sealed partial class DataRequests(
         }
     }
 
-    /// <summary>The port for names has sent the client here, with a capability to change the file.</summary>
+    /// <summary>Truncates a file after a redirect from the namespace port, which supplied the capability.</summary>
     private async Task<Reply> TruncateByPathAsync(Request request, CancellationToken cancel)
     {
         var path = RootPath.Parse(request.Text);
@@ -159,7 +159,7 @@ internal sealed partial class DataRequests(
     private static long LengthIn(Request request) =>
         request.Int64(8) is >= 0 and var length ? length : throw new EosException(Errno.Invalid, "a length below zero");
 
-    /// <summary>Names are not known here: after a copy clients ask here for the checksum of a path, for one.</summary>
+    /// <summary>Checks whether a request is for the namespace port, such as a checksum query after a copy.</summary>
     private static bool IsForNames(Request request) =>
         request.Code
             is RequestCode.Query

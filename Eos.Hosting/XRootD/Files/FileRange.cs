@@ -2,18 +2,18 @@ using System.Buffers.Binary;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Some bytes of an open file, as `readv` and `writev` list them.</summary>
+/// <summary>A byte range of an open file in a <c>readv</c> or <c>writev</c> request.</summary>
 internal readonly record struct FileRange(uint Handle, int Length, long At)
 {
     public const int HeadLength = 16;
     public const int Max = 1024;
 
-    /// <summary>What clients ask for at most, as XRootD's own servers allow it.</summary>
+    /// <summary>The max length of a range, which is the limit of XRootD's own servers.</summary>
     public const int MaxBytes = 2_097_136;
 
     public static readonly string Rule = $"a list has at most {Max} ranges, with offset and length above zero";
 
-    /// <summary>Null: this is no such list.</summary>
+    /// <summary>Parses a list of ranges. Returns null if the list is invalid.</summary>
     public static FileRange[]? ParseAll(ReadOnlySpan<byte> list)
     {
         if (list.Length % HeadLength != 0 || list.Length > Max * HeadLength)

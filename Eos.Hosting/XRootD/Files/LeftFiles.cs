@@ -4,8 +4,8 @@ using Eos.Host.Authentication;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// <see cref="LocalFiles"/> that were open when their connections broke, with the redirects that their clients had been
-/// spared. Who comes back gets his, and goes on at the data port.
+/// Remembers the <see cref="LocalFiles"/> that were open when their connection broke, with the redirect that each
+/// client skipped. A client that reconnects gets that redirect, and continues at the data port.
 /// </summary>
 internal sealed class LeftFiles
 {
@@ -13,7 +13,7 @@ internal sealed class LeftFiles
 
     private readonly ConcurrentDictionary<Opener, Func<Reply>> _redirects = new();
 
-    /// <summary>Clients that never come back fill the table. Who is forgotten is treated as after a restart.</summary>
+    /// <summary>Stores a redirect. If abandoned entries fill the table, it is cleared, as by a restart.</summary>
     public void Add(RootSession session, RootPath path, bool writes, Func<Reply> redirect)
     {
         if (_redirects.Count >= Max)
@@ -21,11 +21,11 @@ internal sealed class LeftFiles
         _redirects[Opener.Of(session, path, writes)] = redirect;
     }
 
-    /// <summary>Once; null: nothing is known of such a file.</summary>
+    /// <summary>Removes and returns the redirect for a file, or returns null if there is none.</summary>
     public Reply? Take(RootSession session, RootPath path, bool writes) =>
         _redirects.TryRemove(Opener.Of(session, path, writes), out var redirect) ? redirect() : null;
 
-    /// <summary>The redirect has a capability, so it needs the same credentials as the first open.</summary>
+    /// <summary>The lookup key. It includes the credentials, because the redirect holds a capability.</summary>
     private sealed record Opener(string Process, ClientIdentity Client, string Token, string Path, bool Writes)
     {
         public static Opener Of(RootSession session, RootPath path, bool writes) =>

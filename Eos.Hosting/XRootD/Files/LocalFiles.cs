@@ -9,32 +9,32 @@ using Redirect = Eos.Gateway.GatewayProtocol.Redirect;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Small files that one session has open at the port for names, because their bytes are on this node. They are served
-/// as at the data port, by the same capability.
+/// Serves a session's small files directly at the namespace port if their data is on this node. They are served as at
+/// the data port, with the same capability.
 /// </summary>
 /// <remarks>
-/// After a broken connection XRootD's library opens such a file here again, and says nothing of the first open:
-/// <see cref="LeftFiles"/> remembers that. A restart forgets it, which only `xrdcp` can bear, since it moves a small
-/// file in one request. Others get handles for reading only, once they are <see cref="PinnedReads">pinned</see>.
+/// After a lost connection, the XRootD client reopens such a file here without the details of the first open, so
+/// <see cref="LeftFiles"/> stores them. A restart loses them, which only <c>xrdcp</c> tolerates, since it transfers a
+/// small file in one request. Other clients get only read handles, once they are <see cref="PinnedReads">pinned</see>.
 /// </remarks>
-/// <param name="node">Null: this node has no data port that could serve the session.</param>
+/// <param name="node">Returns this node's data server, or null if it has none that can serve the session.</param>
 internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<LocalFiles.Node?> node) : IAsyncDisposable
 {
-    /// <summary>Handles from here on are of files. Lower ones are of the answers to commands.</summary>
+    /// <summary>The first handle used for files. Lower handles belong to command responses.</summary>
     public const int FirstHandle = int.MinValue;
 
-    /// <summary>More are redirected: they come on top of what the same client may have open at the data port.</summary>
+    /// <summary>The max number of open files, besides those at the data port. Further opens are redirected.</summary>
     public const int MaxFiles = 32;
 
     private readonly Lock _lock = new();
 
-    /// <summary>The files of `xrdcp`, by handle.</summary>
+    /// <summary>The files that <c>xrdcp</c> has open, by handle.</summary>
     private readonly ConcurrentDictionary<uint, (RootPath Path, bool Writes, Func<Reply> Redirect)> _copies = new();
     private IRootRequests? _data;
 
     public bool HasOpenFiles => _data?.HasOpenFiles == true;
 
-    /// <summary>The client may have had a handle of this port for the file, and has lost its connection.</summary>
+    /// <summary>Checks whether the client may be reopening a file that it had open here before a disconnect.</summary>
     public bool IsReopening(RootPath path, OpenOptions options) =>
         (options & OpenOptions.FirstOnly) == 0
         && IsCopy(path)
@@ -44,14 +44,14 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
     public Reply? TakeLeft(RootPath path, OpenOptions options) =>
         left.Take(session, path, (options & OpenOptions.Writing) != 0);
 
-    /// <summary>Whether a reader may be served here without a pin.</summary>
+    /// <summary>Checks whether this is a plain <c>xrdcp</c> transfer, which may be served here without a pin.</summary>
     public bool IsCopy(RootPath path) =>
         session is { App: "xrdcp", ReopensFiles: true }
         && !path.Query.ContainsKey(RedirectKeys.Version)
         && IsPlain(path);
 
-    /// <summary>Null: the client must be redirected.</summary>
-    /// <param name="spared">Give the keys of the redirect, and the redirect for a client that comes back.</param>
+    /// <summary>Tries to open the file at this port. Returns null if the client must be redirected.</summary>
+    /// <param name="spared">Factories for the skipped redirect's query and for the reconnect redirect.</param>
     public async Task<Reply?> TryOpenAsync(
         Request open,
         RootPath path,
@@ -73,13 +73,13 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
             _data ??= here.Serve(session);
         var reply = await AskAsync(Redirected(open, options, spared.Keys()), cancel);
         if (reply?.Status != ResponseStatus.Ok)
-            return null; // the data port says the same, and the library knows what to do with that
+            return null; // The data port returns the same error, which the client can handle there.
         if (IsCopy(path))
             _copies[BinaryPrimitives.ReadUInt32BigEndian(reply.Body.Span)] = (path, writes, spared.Redirect);
         return reply;
     }
 
-    /// <summary>Whether the request is about a file that was opened here.</summary>
+    /// <summary>Checks whether the request refers to a file that was opened at this port.</summary>
     public bool Serves(Request request) =>
         _data is not null
         && request.Code switch
@@ -113,7 +113,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
             left.Add(session, path, writes, redirect);
     }
 
-    /// <summary>Neither a third-party copy, nor a client that some server has sent back.</summary>
+    /// <summary>Checks that the open is neither a third-party copy nor a retry after a data server failed.</summary>
     private static bool IsPlain(RootPath path) =>
         !path.Query.Keys.Any(key => key == RedirectKeys.Refused || key.StartsWith("tpc.", StringComparison.Ordinal));
 
@@ -121,7 +121,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
         int.TryParse(path.AnnouncedLength, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
         && length is > 0 and <= Capability.SmallBytes;
 
-    /// <summary>The request that the client would send after a redirect.</summary>
+    /// <summary>Builds the open request that the client would send after a redirect.</summary>
     private static Request Redirected(Request open, OpenOptions options, string query)
     {
         var head = open.Head.ToArray();
@@ -143,7 +143,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
     }
 
     /// <summary>This node's data server.</summary>
-    /// <param name="Has">Whether a filesystem is one of its own.</param>
-    /// <param name="Serve">What its data port does for a session, from <see cref="FirstHandle"/> on.</param>
+    /// <param name="Has">Checks whether a filesystem belongs to this node.</param>
+    /// <param name="Serve">Creates a session's handler, whose handles start at <see cref="FirstHandle"/>.</param>
     public sealed record Node(Func<FsId, bool> Has, Func<RootSession, IRootRequests> Serve);
 }

@@ -4,10 +4,11 @@ using Eos.Kernel;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// `fattr` of an open file, as `xrdcp --xattr` asks it. A data server knows no users, so the capability decides: who
-/// may read the file gets its `user.` attributes, and who creates it sets them. They are stored at the close.
+/// Handles <c>fattr</c> on an open file, as used by <c>xrdcp --xattr</c>. A data server has no user identities, so the
+/// capability decides: a reader may get the <c>user.</c> attributes, and the file's creator may set them. They are
+/// stored at close.
 /// </summary>
-/// <param name="gateway">With the rights of root.</param>
+/// <param name="gateway">Returns a client that acts as root.</param>
 internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability capability)
 {
     private const string OfUsers = "user.";
@@ -38,7 +39,7 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
             : AttributeReply.OfList(all, (request.Byte(10) & withValues) != 0);
     }
 
-    /// <summary>The file is stored.</summary>
+    /// <summary>Stores the buffered attributes. Call after the file has been committed.</summary>
     public Task StoreAsync(FileId file) =>
         _wanted.Count == 0 ? Task.CompletedTask : gateway().SetAttributesAsync(PathOf(file), _wanted);
 

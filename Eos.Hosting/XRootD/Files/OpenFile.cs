@@ -6,21 +6,21 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>A file that a client has open at the data port.</summary>
-/// <param name="Path">As the client has asked for it here.</param>
+/// <param name="Path">The path and query of the client's open request.</param>
 internal sealed record OpenFile(ServedFile File, RootPath Path)
 {
     private Reply? _back;
 
     public required OpenAttributes Attributes { get; init; }
 
-    /// <summary>The client will not send all bytes again: it knows that some are here.</summary>
+    /// <summary>Whether a write has been acknowledged, so that the client will not resend all data.</summary>
     public bool HasAnswer { get; set; }
 
     /// <summary>
-    /// Tells the client why bytes are not stored. If that is because a further server of a new file was lost, the
-    /// client begins again instead.
+    /// Returns the reply to a failed write. If another server that stores a new file has failed, the reply is instead a
+    /// redirect that restarts the upload.
     /// </summary>
-    /// <param name="names">The port for names; null: nobody has said.</param>
+    /// <param name="names">The endpoint of the namespace port, or null if unknown.</param>
     public Reply Refuse(TransferRefusal refusal, (string Host, int Port)? names)
     {
         if (_back is null && refusal.Failed is not null && !HasAnswer)
@@ -29,12 +29,12 @@ internal sealed record OpenFile(ServedFile File, RootPath Path)
     }
 
     /// <summary>
-    /// Sends the client of a new file to the port for names, where it opens the file once more: then it sends its bytes
-    /// again. Null: it has not come from there, or changes a file that is there.
+    /// Redirects the writer of a new file to the namespace port, where it reopens the file and resends its data.
+    /// Returns null if the client did not come from that port, or is updating an existing file.
     /// </summary>
     public static Reply? SendBack(RootPath path, FileId file, TransferRefusal refusal, (string Host, int Port)? names)
     {
-        // who is busy with what came before the connection broke can take the new file
+        // A filesystem that is only busy with writes from before the disconnect can take the new file.
         var lost = refusal.Why == Errno.Busy ? null : refusal.Failed;
         if (names is not { } place || (path.FirstOptions & OpenOptions.Fresh) == 0)
             return null;

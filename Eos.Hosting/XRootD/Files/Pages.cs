@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Whether further status answers follow.</summary>
+/// <summary>Indicates whether more status responses follow.</summary>
 internal enum StatusType : byte
 {
     Final = 0,
@@ -11,25 +11,25 @@ internal enum StatusType : byte
 }
 
 /// <summary>
-/// Bytes of files as `pgread` and `pgwrite` move them: cut where the file's offset is a multiple of 4096, each piece
-/// behind its CRC-32C.
+/// Encodes file data for <c>pgread</c> and <c>pgwrite</c>. The data is split at file offsets that are multiples of
+/// 4096, and each piece is preceded by its CRC-32C.
 /// </summary>
 internal static class Pages
 {
     public const int Size = 4096;
     private const int SumLength = 4;
 
-    /// <summary>The length of the piece that begins there.</summary>
+    /// <summary>Returns the length of the piece that starts at an offset.</summary>
     public static int PieceAt(long offset, long left) => (int)Math.Min(Size - (offset % Size), left);
 
-    /// <summary>How many pieces these bytes are.</summary>
+    /// <summary>Returns the number of pages that a byte range spans.</summary>
     public static int CountOf(long offset, int length) =>
         length == 0 ? 0 : (int)((offset + length - 1) / Size - offset / Size) + 1;
 
-    /// <summary>How many bytes they are with their checksums.</summary>
+    /// <summary>Returns the encoded length of a byte range, including its checksums.</summary>
     public static int LengthOf(long offset, int length) => length + SumLength * CountOf(offset, length);
 
-    /// <summary>Writes the bytes at that offset, with their checksums.</summary>
+    /// <summary>Encodes the data at a file offset, adding its checksums.</summary>
     public static void Write(Span<byte> to, long offset, ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length > 0)
@@ -44,10 +44,10 @@ internal static class Pages
     }
 
     /// <summary>
-    /// Takes the checksums out of what a client has sent: the bytes stay, moved together. Returns their number, and in
-    /// <paramref name="bad"/> the pieces that do not have their checksum.
+    /// Strips the checksums from received data in place, and returns the data length. Adds the pieces with a wrong
+    /// checksum to <paramref name="bad"/>.
     /// </summary>
-    /// <exception cref="InvalidDataException">The last piece has no byte.</exception>
+    /// <exception cref="InvalidDataException">The last piece has no data.</exception>
     public static int Unpack(long offset, Span<byte> packed, ICollection<BadPiece> bad)
     {
         var end = 0;
@@ -70,8 +70,8 @@ internal static class Pages
         return end;
     }
 
-    /// <summary>The head of an answer about pages, before the data.</summary>
-    /// <param name="length">Bytes of data behind it.</param>
+    /// <summary>Builds the status header that precedes the data of a page read or write response.</summary>
+    /// <param name="length">The number of data bytes that follow.</param>
     public static Reply StatusOf(ushort stream, RequestCode code, StatusType type, int length, long offset)
     {
         const int firstCode = 3000;
@@ -85,7 +85,7 @@ internal static class Pages
         return new Reply(ResponseStatus.Status, body);
     }
 
-    /// <summary>Answers `pgwrite`: which pieces are to come again.</summary>
+    /// <summary>Builds the response to <c>pgwrite</c>, which lists the pieces to resend.</summary>
     public static Reply Written(ushort stream, long offset, IReadOnlyList<BadPiece> bad)
     {
         if (bad.Count == 0)
@@ -100,5 +100,5 @@ internal static class Pages
     }
 }
 
-/// <summary>A piece that did not arrive as it was sent.</summary>
+/// <summary>A page, or part of one, that arrived with a wrong checksum.</summary>
 internal readonly record struct BadPiece(long Offset, int Length);

@@ -8,14 +8,16 @@ using Redirect = Eos.Gateway.GatewayProtocol.Redirect;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Keeps a reader at the version that it has opened, also when it opens the file again by itself.</summary>
+/// <summary>
+/// Pins a reader to the file version that it opened, even if the client reopens the file automatically.
+/// </summary>
 /// <remarks>
-/// After a broken connection XRootD's library opens the file again at the last address where a manager of managers has
-/// redirected it, with the keys of that address alone. So the port for names first sends a reader to itself, with the
-/// version among the keys. The gateway's answer waits here meanwhile: it is asked once. A file that was
-/// opened without any flag is opened again at its data port, with its first capability.
+/// After a lost connection, the XRootD client reopens the file at the last address that a meta-manager redirected it
+/// to, with only that address's query. The namespace port therefore first redirects a reader to itself, with the
+/// version in the query, and caches the gateway's response meanwhile to avoid a second request. A file opened without
+/// flags is reopened at its data port, with its first capability.
 /// </remarks>
-/// <param name="alias">The name that clients use for this node and others; empty: there is none.</param>
+/// <param name="alias">The host name that this node shares with others, or empty if there is none.</param>
 internal sealed class PinnedReads(string alias, IClock clock)
 {
     private const int MaxWaiting = 4096;
@@ -23,14 +25,14 @@ internal sealed class PinnedReads(string alias, IClock clock)
 
     private readonly ConcurrentDictionary<string, (Redirect Answer, Instant Until)> _waiting = new();
 
-    /// <summary>Whether the client is sent to this port once more. Third-party copies do not open again.</summary>
+    /// <summary>Checks whether the client needs the pinning redirect. Third-party copies never reopen files.</summary>
     public static bool NeedsPin(RootSession session, RootPath path) =>
         session.ReopensFiles
         && !IsPinned(path)
         && !path.Query.Keys.Any(key => key.StartsWith("tpc.", StringComparison.Ordinal));
 
-    /// <summary>Asks the gateway; a client that opens again gets its version or ESTALE.</summary>
-    /// <param name="open">Asks for the file without these filesystems.</param>
+    /// <summary>Opens the file at the gateway. A client that reopens gets its pinned version or ESTALE.</summary>
+    /// <param name="open">Opens the file, excluding the given filesystems.</param>
     public static async Task<Redirect> AskAsync(
         RootPath path,
         ImmutableArray<FsId> refused,
@@ -41,7 +43,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
             return await open(refused);
         if (path.Value(RedirectKeys.FirstOpen).Length > 0)
         {
-            // a filesystem that has refused an older version may have this one
+            // A filesystem that rejected an older version may have the current one.
             var newest = await open([]);
             var tried = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
             return tried?.Open == newest.Open ? await open(refused) : newest;
@@ -58,8 +60,8 @@ internal sealed class PinnedReads(string alias, IClock clock)
     }
 
     /// <summary>
-    /// Opens the file at a data port; for a pinned reader only in the version of its capability. At its first open the
-    /// library takes ESTALE back to the port for names.
+    /// Opens the file at a data port. A pinned reader gets only the version in its capability, or ESTALE. On the first
+    /// open, the client responds to ESTALE by returning to the namespace port.
     /// </summary>
     public static async Task<TransferOutcome<FileReader>> OpenAsync(
         DataServer server,
@@ -79,7 +81,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
         throw Changed(path);
     }
 
-    /// <summary>Sends the client to this port again, with all its keys and the version.</summary>
+    /// <summary>Redirects the client to this same port, with the version added to its query.</summary>
     public Reply Pin(RootSession session, RootPath path, Redirect answer)
     {
         var hop = RandomNumberGenerator.GetHexString(32);
@@ -92,11 +94,11 @@ internal sealed class PinnedReads(string alias, IClock clock)
         );
     }
 
-    /// <summary>The answer that waits for this client, once; null: there is none.</summary>
+    /// <summary>Removes and returns the gateway response cached for this client, or null if there is none.</summary>
     public Redirect? Take(RootPath path) =>
         _waiting.TryRemove(path.Value(RedirectKeys.Hop), out var kept) && clock.Now < kept.Until ? kept.Answer : null;
 
-    /// <summary>The value of <see cref="RedirectKeys.Version"/>.</summary>
+    /// <summary>Returns the value for <see cref="RedirectKeys.Version"/>.</summary>
     public static string VersionOf(Redirect answer) => $"{answer.File}.{answer.Open}";
 
     private static bool IsPinned(RootPath path) => path.Value(RedirectKeys.Version).Length > 0;
@@ -104,7 +106,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
     private static EosException Changed(RootPath path) =>
         new(Errno.Stale, $"{path.Path} was changed, renamed or removed since it was opened");
 
-    /// <summary>Clients that never come back fill the table. Who loses an answer has the gateway asked again.</summary>
+    /// <summary>Caches a response. If abandoned entries fill the cache, it is cleared; a miss is harmless.</summary>
     private void Keep(string hop, Redirect answer)
     {
         if (_waiting.Count >= MaxWaiting)

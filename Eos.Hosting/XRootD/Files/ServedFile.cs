@@ -4,22 +4,20 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>
-/// A file that a client has open at the data port. One step at a time: see <see cref="BeginTurnAsync"/>.
-/// </summary>
+/// <summary>A file that is open at the data port. Operations are serialized by <see cref="BeginTurnAsync"/>.</summary>
 internal abstract class ServedFile : IAsyncDisposable
 {
     private readonly SortedDictionary<long, int> _bad = [];
     private readonly SemaphoreSlim _turn = new(1);
     private bool _isClosed;
 
-    /// <summary>The third-party copy that the file is the target of; null: none.</summary>
+    /// <summary>The third-party copy that writes this file, or null if there is none.</summary>
     public CopyOrder? Order { get; set; }
 
-    /// <summary>Its part of the node's budget of open files.</summary>
+    /// <summary>The file's share of the node's budget of open files.</summary>
     public IDisposable? Share { get; set; }
 
-    /// <summary>Is told of the client's calls; null: nobody counts.</summary>
+    /// <summary>The account that records the client's I/O calls, or null if they are not counted.</summary>
     public abstract TransferAccount? Account { get; }
 
     public abstract FileId Id { get; }
@@ -28,13 +26,11 @@ internal abstract class ServedFile : IAsyncDisposable
 
     public abstract Instant Modified { get; }
 
-    /// <summary>
-    /// Pieces that came with a wrong checksum and are to come again: the file is not complete without them.
-    /// </summary>
+    /// <summary>The number of pages that had a wrong checksum and must be resent before the file is complete.</summary>
     public int BadPieces => _bad.Count;
 
-    /// <summary>Waits until nobody else uses the file.</summary>
-    /// <exception cref="RootException">It was closed meanwhile.</exception>
+    /// <summary>Waits for exclusive access to the file.</summary>
+    /// <exception cref="RootException">The file was closed during the wait.</exception>
     public async Task BeginTurnAsync(CancellationToken cancel)
     {
         await _turn.WaitAsync(cancel);
@@ -44,21 +40,23 @@ internal abstract class ServedFile : IAsyncDisposable
         throw new RootException(RootError.FileNotOpen, "the file was closed meanwhile");
     }
 
-    /// <param name="isLast">The file is closed.</param>
+    /// <param name="isLast">Whether to mark the file as closed.</param>
     public void EndTurn(bool isLast = false)
     {
         _isClosed = isLast;
         _turn.Release();
     }
 
-    /// <summary>Reads at the offset; 0 only at the end.</summary>
+    /// <summary>Reads at an offset. Returns 0 only at the end of the file.</summary>
     public abstract Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
 
-    /// <summary>One write of so many bytes is about to come in runs. Null: nothing is known against it.</summary>
+    /// <summary>
+    /// Announces a large write that will arrive in chunks. Returns an error if it is known to fail, or null.
+    /// </summary>
     public virtual Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
         Task.FromResult<TransferRefusal?>(null);
 
-    /// <summary>Null: it has the bytes.</summary>
+    /// <summary>Writes data at an offset. Returns the error, or null on success.</summary>
     public virtual Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
         Task.FromResult<TransferRefusal?>(ForReading);
 
@@ -66,36 +64,38 @@ internal abstract class ServedFile : IAsyncDisposable
         Task.FromResult<TransferRefusal?>(ForReading);
 
     /// <summary>
-    /// Null: changes of a file that is there count, and are on stable storage. One that is written whole counts when it
-    /// is closed.
+    /// Durably commits the changes to an existing file. Returns the error, or null on success. A file that is written
+    /// as a whole is committed only at close.
     /// </summary>
     public virtual Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
         Task.FromResult<TransferRefusal?>(null);
 
-    /// <summary>Null: what was written counts, and is on stable storage. May be asked again.</summary>
+    /// <summary>Durably commits the written data, and returns the error or null. May be called again.</summary>
     public virtual Task<TransferRefusal?> CloseAsync(CancellationToken cancel) =>
         Task.FromResult<TransferRefusal?>(null);
 
-    /// <summary>
-    /// Whether what was written so far can wait for a client whose connection has broken, and comes back.
-    /// </summary>
+    /// <summary>Whether the data written so far can be kept until a disconnected client reconnects.</summary>
     public virtual bool CanWait => false;
 
-    /// <summary>The client is back: it sends again what it has had no answer for.</summary>
+    /// <summary>Called when the client has reconnected, before it resends unacknowledged writes.</summary>
     public virtual void Resume() { }
 
-    /// <summary>A write is about to be answered: the client will not send it again. Null: it may be.</summary>
+    /// <summary>
+    /// Prepares to acknowledge a write, which the client then will not resend. Returns the error or null.
+    /// </summary>
     public virtual Task<TransferRefusal?> PrepareAnswerAsync() => Task.FromResult<TransferRefusal?>(null);
 
-    /// <summary>The server stops: keeps what its next run can go on with. The file is disposed afterwards.</summary>
+    /// <summary>
+    /// Saves the state that the server needs to resume after a restart. Called at shutdown, before disposal.
+    /// </summary>
     public virtual ValueTask SuspendAsync() => ValueTask.CompletedTask;
 
     public void AddBad(BadPiece piece) => _bad[piece.Offset] = piece.Length;
 
-    /// <summary>These bytes have arrived as they were sent.</summary>
+    /// <summary>Records that the piece at an offset has been received intact.</summary>
     public void RemoveBad(long offset) => _bad.Remove(offset);
 
-    /// <summary>Disposes it, and gives its share back.</summary>
+    /// <summary>Disposes the file and releases its share of the open file budget.</summary>
     public async ValueTask EndAsync()
     {
         using (Share)

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// Files whose clients have lost their connection while they wrote. A client comes back with the same capability, and
-/// goes on; what nobody comes back for is dropped, and the names are as they were.
+/// Holds files whose writer lost its connection. A client that reconnects with the same capability continues writing.
+/// Otherwise the file is discarded after a timeout, leaving the namespace unchanged.
 /// </summary>
 internal sealed class WaitingFiles(TimeSpan timeout) : IAsyncDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class WaitingFiles(TimeSpan timeout) : IAsyncDisposable
     private readonly ConcurrentDictionary<string, ServedFile> _files = new();
     private readonly CancellationTokenSource _end = new();
 
-    /// <summary>Keeps the file for a while, unless it can't wait or too many do.</summary>
+    /// <summary>Holds the file until the timeout, unless it cannot be resumed or the table is full.</summary>
     public async ValueTask AddAsync(string capability, ServedFile file)
     {
         if (!file.CanWait || file.Order is not null || _files.Count >= Max || !_files.TryAdd(capability, file))
@@ -22,10 +22,10 @@ internal sealed class WaitingFiles(TimeSpan timeout) : IAsyncDisposable
             _ = DropLaterAsync(capability, file);
     }
 
-    /// <summary>The file that waits for the holder of that capability; null: none.</summary>
+    /// <summary>Removes and returns the file held for a capability, or returns null if there is none.</summary>
     public ServedFile? Take(string capability) => _files.TryRemove(capability, out var file) ? file : null;
 
-    /// <summary>The server stops.</summary>
+    /// <summary>Suspends and disposes all held files when the server stops.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var capability in _files.Keys)

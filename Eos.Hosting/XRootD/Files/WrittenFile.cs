@@ -4,7 +4,7 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>A file that is open for writing: all is its <see cref="FileHandle"/>'s.</summary>
+/// <summary>A file that is open for writing. All operations are delegated to its <see cref="FileHandle"/>.</summary>
 internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : ServedFile
 {
     public FileHandle Handle => handle;
@@ -17,7 +17,7 @@ internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : Serv
 
     public override Instant Modified => handle.Modified;
 
-    /// <summary>A draft waits on the disk instead.</summary>
+    /// <summary>True only for direct writes. A draft is kept on disk instead.</summary>
     public override bool CanWait => handle is DirectHandle;
 
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
@@ -42,7 +42,7 @@ internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : Serv
 
     public override ValueTask SuspendAsync() => handle.SuspendAsync();
 
-    /// <summary>What is known to lack bytes is not committed.</summary>
+    /// <summary>Releases the handle. A file that is known to be incomplete is abandoned, not committed.</summary>
     public override async ValueTask DisposeAsync() =>
         await (BadPieces > 0 || Order is not null ? handle.AbandonAsync() : keeper.LeaveAsync(handle));
 }

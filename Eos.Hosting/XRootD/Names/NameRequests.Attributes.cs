@@ -7,7 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>Extended attributes: `fattr`.</summary>
+/// <summary>Handles <c>fattr</c> requests for extended attributes.</summary>
 internal sealed partial class NameRequests
 {
     private async Task<Reply> ChangeAttributesAsync(Request request, CancellationToken cancel)
@@ -65,7 +65,7 @@ internal enum AttributeAction : byte
     Set = 3,
 }
 
-/// <summary>What is to be done with which attributes, by their names in EOS.</summary>
+/// <summary>A parsed <c>fattr</c> request, with attribute names in their EOS form.</summary>
 internal sealed record AttributeRequest(
     AttributeAction Action,
     string Path,
@@ -78,14 +78,14 @@ internal sealed record AttributeRequest(
 
     public IEnumerable<KeyValuePair<string, string>> Pairs => Names.Zip(Values, KeyValuePair.Create);
 
-    /// <exception cref="EosException">EINVAL: it is not as long as it says.</exception>
+    /// <exception cref="EosException">EINVAL: the request is truncated, or its action is unknown.</exception>
     public static AttributeRequest Parse(Request request)
     {
         var action = (AttributeAction)request.Byte(8);
         var reader = new SequenceReader<byte>(new ReadOnlySequence<byte>(request.Payload));
         if (action > AttributeAction.Set)
             throw new EosException(Errno.Invalid, $"attributes are not changed by {(int)action}");
-        // of a path alone the NUL may be missing
+        // The NUL terminator may be missing if the payload is only a path.
         var path = reader.TryReadTo(out ReadOnlySpan<byte> before, (byte)0) ? Request.TextOf(before) : request.Text;
         var names = ImmutableArray.CreateBuilder<string>();
         var values = ImmutableArray.CreateBuilder<string>();
@@ -104,7 +104,7 @@ internal sealed record AttributeRequest(
         return new AttributeRequest(action, path, names.ToImmutable(), values.ToImmutable());
     }
 
-    /// <summary>EOS has two kinds of attributes; one without a kind is a user's.</summary>
+    /// <summary>Adds the prefix <c>user.</c> to a name that starts with neither <c>user.</c> nor <c>sys.</c>.</summary>
     public static string ToEos(string name) =>
         name.StartsWith(OfSystem, StringComparison.Ordinal) || name.StartsWith(OfUsers, StringComparison.Ordinal)
             ? name
@@ -116,10 +116,10 @@ internal sealed record AttributeRequest(
     private static EosException Short() => new(Errno.Invalid, "the list of attributes breaks off");
 }
 
-/// <summary>Answers about attributes.</summary>
+/// <summary>Builds the responses to <c>fattr</c> requests.</summary>
 internal static class AttributeReply
 {
-    /// <summary>Whether each name was dealt with; 0: it was.</summary>
+    /// <summary>Builds a response with an error code for each name, where 0 means success.</summary>
     public static Reply OfNames(IReadOnlyList<string> names, Func<string, RootError> errorOf)
     {
         var body = new ArrayBufferWriter<byte>();

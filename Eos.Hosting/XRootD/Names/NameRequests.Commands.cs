@@ -18,7 +18,7 @@ internal sealed partial class NameRequests
         var text = request.Text;
         var query = text[(text.IndexOf('?', StringComparison.Ordinal) + 1)..];
         return await _commands.OpenAsync(
-            // a path among the values may have a question mark, and no key behind it counts
+            // Use the command parser, because a path value may contain '?', which would hide the keys after it.
             ClientFor(new RootPath("/", new CommandKeys(query).All)),
             query,
             RootHost.Write(session.Here),
@@ -27,14 +27,14 @@ internal sealed partial class NameRequests
         );
     }
 
-    /// <summary>What mounts, routes and tools of EOS ask about the instance or a path.</summary>
+    /// <summary>Handles the queries that EOS mounts, routes and tools send about the instance or a path.</summary>
     private async Task<Reply> AskOfEosAsync(RootPath path, CancellationToken cancel)
     {
         var caller = ClientFor(path);
         switch (path.Value("mgm.pcmd"))
         {
             case "is_master":
-                return Reply.Text("OK"); // each node answers for all names
+                return Reply.Text("OK"); // Every node serves the whole namespace.
             case "version" when _commands is not null:
                 var option = path.Query.ContainsKey("mgm.version.features") ? "&mgm.option=f" : "";
                 var answer = await _commands.RunAsync(
@@ -53,7 +53,7 @@ internal sealed partial class NameRequests
         }
     }
 
-    /// <summary>Sends what was read of a command's answer with the checksums of its pages.</summary>
+    /// <summary>Sends part of a command's response with page checksums, as <c>pgread</c> requires.</summary>
     private async Task<Reply?> SendPagesAsync(Request request, ReadOnlyMemory<byte> bytes)
     {
         var at = request.Int64(8);
@@ -67,7 +67,7 @@ internal sealed partial class NameRequests
         return null;
     }
 
-    /// <summary>What is asked of the answer to a command; null: it is about something else.</summary>
+    /// <summary>Serves a read, stat or close of a command response. Returns null for any other request.</summary>
     private Reply? FindAnswer(Request request) =>
         request.Code switch
         {

@@ -29,7 +29,7 @@ internal sealed partial class NameRequests
 
         Check(RequestOptions.Parse(path.Options).Refusal);
         if (isAgain)
-            options |= OpenOptions.New; // nobody knows any more whether it may replace a file
+            options |= OpenOptions.New; // It is no longer known whether the first open allowed overwriting.
         var mode = ModeOf(request);
         GatewayProtocol.Redirect to;
         try
@@ -79,7 +79,7 @@ internal sealed partial class NameRequests
         Reply Again() => To(found, refused).WithKey(RedirectKeys.Version, PinnedReads.VersionOf(found));
     }
 
-    /// <summary>The owner may always read and write. Null: the client gives no mode.</summary>
+    /// <summary>Returns the requested mode plus owner read and write access, or null if no mode is given.</summary>
     private static uint? ModeOf(Request open) => (open.UInt16(4) & 0x1ffu) is > 0 and var bits ? bits | 0x180 : null;
 
     private static bool MakesParents(RootPath path, OpenOptions options) =>
@@ -104,7 +104,7 @@ internal sealed partial class NameRequests
             }
             catch (EosException missing) when (missing.Why == Errno.NoEntry && path.AnnouncedLength.Length > 0)
             {
-                // An interrupted upload leaves no file: `xrdcp --continue` goes on from the first byte.
+                // An interrupted upload leaves no file, so `xrdcp --continue` restarts from the first byte.
             }
         }
         var query = path.Options;
@@ -120,7 +120,8 @@ internal sealed partial class NameRequests
     }
 
     /// <summary>
-    /// An upload that begins again may have been stored by the server that was lost: then the file is the client's own.
+    /// Opens a file for upload. A restarted upload may overwrite the file that its first attempt stored before the
+    /// server failed.
     /// </summary>
     private static async Task<GatewayProtocol.Redirect> OpenWholeAsync(
         EosClient caller,
@@ -142,7 +143,7 @@ internal sealed partial class NameRequests
         }
     }
 
-    /// <summary>Programs that copy files write in order, and say how large they are; `xrdcp` may not know.</summary>
+    /// <summary>Chooses the write mode. Copy tools write in order and announce the size, but xrdcp may not.</summary>
     private GatewayProtocol.Opening OpeningOf(RootPath path, OpenOptions options)
     {
         var isFresh = (options & OpenOptions.Fresh) != 0;
@@ -153,16 +154,14 @@ internal sealed partial class NameRequests
             : GatewayProtocol.Opening.Handle;
     }
 
-    /// <summary>The data port cuts the file: the client asks there again.</summary>
+    /// <summary>Redirects a truncate request to the data port, which performs it.</summary>
     private async Task<Reply> TruncateAsync(Request request, CancellationToken cancel)
     {
         var path = RootPath.Parse(request.Text);
         return To(await ClientFor(path).OpenUpdateAsync(path.Path, cancel), []);
     }
 
-    /// <summary>
-    /// Filesystems whose server has sent the client back here. `tried` alone names hosts, which may have several.
-    /// </summary>
+    /// <summary>Returns the filesystems that failed for this open. The <c>tried</c> key names only hosts.</summary>
     private static ImmutableArray<FsId> RefusedBefore(RootPath path) =>
         path.Value(RedirectKeys.Tried).Length == 0
             ? []
@@ -176,8 +175,7 @@ internal sealed partial class NameRequests
             ];
 
     /// <summary>
-    /// A data port that is known by the loopback address is on this machine, which the client reaches as it has done
-    /// here.
+    /// Builds the redirect to a data port. A loopback host is replaced by the host that the client used for this node.
     /// </summary>
     private Reply To(
         GatewayProtocol.Redirect redirect,
@@ -185,7 +183,7 @@ internal sealed partial class NameRequests
         OpenOptions options = OpenOptions.None
     )
     {
-        // the redirect itself names the port of HTTP
+        // The gateway's redirect contains only the HTTP port.
         var port = SignedCapability.Peek(redirect.Capability)?.Places[0].RootPort ?? 0;
         if (port == 0)
             throw new EosException(Errno.NotSupported, $"{redirect.Host} does not serve its files by root://");
@@ -194,7 +192,7 @@ internal sealed partial class NameRequests
         return Reply.Redirect(RootHost.Write(host), port, KeysOf(redirect, refused, options));
     }
 
-    /// <summary>What a data port is told beside the client's own keys.</summary>
+    /// <summary>Returns the query parameters for the data port, which are added to the client's own.</summary>
     private string KeysOf(
         GatewayProtocol.Redirect redirect,
         ImmutableArray<FsId> refused,

@@ -25,7 +25,7 @@ internal sealed partial class NameRequests
         };
 
     /// <summary>
-    /// Two words, which clients compare with their own: the type as they name it, and the value.
+    /// Returns the checksum type, in the client's spelling, and the value. Clients compare both with their own.
     /// </summary>
     private async Task<Reply> ChecksumAsync(RootPath path, CancellationToken cancel)
     {

@@ -10,8 +10,8 @@ using Eos.Kernel;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// The port for names for one session: each request becomes one of <see cref="EosClient"/>. Who wants bytes of a file
-/// is redirected to a data port, unless they are few and on this node.
+/// Serves one session on the namespace port by translating its requests into <see cref="EosClient"/> calls. Requests
+/// for file data are redirected to a data port, unless the file is small and stored on this node.
 /// </summary>
 internal sealed partial class NameRequests(
     RootSession session,
@@ -81,7 +81,7 @@ internal sealed partial class NameRequests(
 
     public ValueTask DisposeAsync() => local.DisposeAsync();
 
-    /// <summary>The caller as it has logged in, with what it says in the query of a path.</summary>
+    /// <summary>Returns a client for the logged-in user, with the token and role from the path's query.</summary>
     private EosClient ClientFor(RootPath path)
     {
         var credentials = new CallerCredentials("unix", session.Host, session.Client)
@@ -113,7 +113,7 @@ internal sealed partial class NameRequests(
         return Reply.Text(StatText.Of(entry, await names.ReadAsync()));
     }
 
-    /// <summary>One byte of flags for each path.</summary>
+    /// <summary>Replies with one byte of stat flags for each path.</summary>
     private async Task<Reply> StatManyAsync(Request request, CancellationToken cancel)
     {
         var flags = new List<byte>();
@@ -126,7 +126,7 @@ internal sealed partial class NameRequests(
         return Reply.Ok(flags.ToArray());
     }
 
-    /// <summary>Long lists go in parts, so that none is in memory as a whole.</summary>
+    /// <summary>Lists a directory. Long listings are sent in chunks to limit memory use.</summary>
     private async Task<Reply?> ListAsync(Request request, CancellationToken cancel)
     {
         const int withStat = 2,
@@ -152,9 +152,7 @@ internal sealed partial class NameRequests(
         return Reply.Ok(list.Take(isLast: true));
     }
 
-    /// <summary>
-    /// The protocol knows no links: a list says of one what `stat` says. Null: it leads nowhere, and is left out.
-    /// </summary>
+    /// <summary>Resolves a symbolic link, since the protocol has none. Returns null if it is dangling.</summary>
     private static async Task<GatewayProtocol.Entry?> FollowAsync(
         EosClient caller,
         string directory,
@@ -179,7 +177,7 @@ internal sealed partial class NameRequests(
         }
     }
 
-    /// <summary>The list of a file is the file itself; but a directory may have a file of its own name.</summary>
+    /// <summary>Checks whether the listed path is a file, not a directory with a file of the same name.</summary>
     private static async Task<bool> IsItselfAsync(
         EosClient caller,
         string path,
@@ -190,13 +188,11 @@ internal sealed partial class NameRequests(
         && path.EndsWith($"/{entry.Name}", StringComparison.Ordinal)
         && (await caller.StatAsync(path, cancel)).Kind != GatewayProtocol.EntryKind.Directory;
 
-    /// <summary>
-    /// Every name is asked here. The answer is "a server": clients would ask a manager where it is again and again.
-    /// </summary>
+    /// <summary>Locates any path at this node. It reports a server, as clients keep re-querying a manager.</summary>
     private async Task<Reply> LocateAsync(Request request, CancellationToken cancel)
     {
         var text = request.Text;
-        if (!text.StartsWith('*')) // any place that has the directory
+        if (!text.StartsWith('*')) // Clients send * to accept any server that has the directory.
         {
             var path = RootPath.Parse(text);
             await ClientFor(path).StatAsync(path.Path, cancel);
@@ -204,7 +200,7 @@ internal sealed partial class NameRequests(
         return Reply.Text("Sw" + RootHost.Write(session.Here));
     }
 
-    /// <summary>Clients count on XRootD's habit of adding all rights of the owner to the mode.</summary>
+    /// <summary>Creates a directory. Adds all owner permissions to the mode, as clients expect of XRootD.</summary>
     private async Task<Reply> MakeDirectoryAsync(Request request, CancellationToken cancel)
     {
         const int withParents = 1;
@@ -242,7 +238,7 @@ internal sealed partial class NameRequests(
             throw new EosException(Errno.Invalid, "two names are needed");
         var from = RootPath.Parse(Request.TextOf(text[..length]));
         var to = RootPath.Parse(Request.TextOf(text[(length + 1)..]));
-        var keys = from.Query.SetItems(to.Query); // a token may stand behind either name
+        var keys = from.Query.SetItems(to.Query); // Either path may carry the token.
         var isInto =
             Request.TextOf(text[(length + 1)..]).Split('?')[0].EndsWith('/')
             && await IsDirectoryAsync(to with { Query = keys }, cancel);
@@ -273,7 +269,7 @@ internal sealed partial class NameRequests(
         return Reply.Done;
     }
 
-    /// <summary>The space that the query names, else the default one.</summary>
+    /// <summary>Returns the space that the query specifies, or the default space.</summary>
     private async Task<SpaceView> SpaceAsync(RootPath path, CancellationToken cancel)
     {
         var name = path.Value("eos.space") is { Length: > 0 } named ? named : "default";

@@ -4,9 +4,9 @@ using System.Text;
 namespace Eos.Host.XRootD;
 
 /// <summary>
-/// The keys with which a client has opened paths at a data port. After a copy XRootD's library asks there for the
-/// checksum of the bare path, and it adds no keys to a query that is redirected. It does put a redirect's login token
-/// into its next login, so the keys travel to the port for names that way.
+/// Remembers the query keys with which a client opened paths on a data port. After a copy, the XRootD library requests
+/// the checksum of the bare path and adds no keys when that request is redirected. It does send a redirect's login
+/// token with its next login, so the token carries the keys to the namespace port.
 /// </summary>
 internal sealed class OpenedPaths
 {
@@ -14,7 +14,7 @@ internal sealed class OpenedPaths
     private const int MaxPaths = 256;
     private const int MaxLength = 8 << 10;
 
-    /// <summary>They say who asks, and which file is meant.</summary>
+    /// <summary>The query keys that identify the caller and the file.</summary>
     private static readonly string[] Keys =
     [
         "authz",
@@ -25,10 +25,10 @@ internal sealed class OpenedPaths
         RootPath.EncodedKey,
     ];
 
-    /// <summary>The latest at the end.</summary>
+    /// <summary>The query keys by path, oldest first.</summary>
     private readonly OrderedDictionary<string, string> _keysByPath = [];
 
-    /// <summary>The keys that a login has brought, as a query; empty: none.</summary>
+    /// <summary>Returns the keys from a login token as a query string, which is empty if there are none.</summary>
     public static string KeysOfLogin(IReadOnlyDictionary<string, string> login) =>
         KeysOf(RootPath.ParseQuery(Uri.UnescapeDataString(login.GetValueOrDefault(LoginKey, ""))));
 
@@ -46,13 +46,13 @@ internal sealed class OpenedPaths
         }
     }
 
-    /// <summary>Sends a request to the port for names.</summary>
+    /// <summary>Redirects a request to the namespace port.</summary>
     public Reply Redirect(Request request, string host, int port)
     {
         if (FindKeys(request) is not { } keys)
             return Reply.Redirect(RootHost.Write(host), port);
 
-        // The library keeps one connection for each user name, and logs in only on a new one.
+        // The XRootD library keeps one connection per user name and logs in only on a new connection.
         var user = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(keys)), 0, 8);
         return Reply.Redirect(
             $"{user}@{RootHost.Write(host)}",
@@ -61,7 +61,7 @@ internal sealed class OpenedPaths
         );
     }
 
-    /// <summary>Those of a query for a checksum; null: it is none, or its path was opened without keys.</summary>
+    /// <summary>Returns the saved keys for a checksum query, or null for other requests or if there are none.</summary>
     public string? FindKeys(Request request)
     {
         if (request.Code != RequestCode.Query || (QueryType)request.UInt16(4) != QueryType.Checksum)

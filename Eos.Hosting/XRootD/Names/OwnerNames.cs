@@ -4,7 +4,7 @@ using Eos.Instance;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>The names of the instance's users, and of this machine's as they were a minute ago at most.</summary>
+/// <summary>Provides the names of the instance's users and of local users, which are cached for a minute.</summary>
 internal sealed class OwnerNames
 {
     private static readonly TimeSpan Life = TimeSpan.FromMinutes(1);
@@ -24,7 +24,7 @@ internal sealed class OwnerNames
         return book;
     }
 
-    /// <summary>From now on the users and teams of the instance are known too.</summary>
+    /// <summary>Subscribes to the users and teams of the instance.</summary>
     public void Follow(ActorSystem system, IActorRef instance) =>
         system.ActorOf(Props.Create(() => new Follower(this, instance)));
 

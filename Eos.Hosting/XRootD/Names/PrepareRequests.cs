@@ -6,8 +6,8 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>`prepare` and its query: files are brought from tape, and released.</summary>
-/// <param name="clientFor">The caller, with what it says in the query of a path.</param>
+/// <summary>Handles <c>prepare</c> requests and queries, which stage files from tape and evict them.</summary>
+/// <param name="clientFor">Returns the caller's client, using the credentials in a path's query.</param>
 internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
 {
     private const int Cancels = 1,
@@ -15,7 +15,7 @@ internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
         Stages = 8;
     private const int Evicts = 1;
 
-    /// <summary>Staging fails only if no file is taken; the query tells of the others.</summary>
+    /// <summary>Runs a prepare request. Staging fails only if all files fail; queries show each error.</summary>
     public async Task<Reply> AnswerAsync(Request request, CancellationToken cancel)
     {
         var options = request.Byte(4);
@@ -41,7 +41,7 @@ internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
             }
             catch (EosException gone) when (cancels && gone.Why == Errno.NoEntry)
             {
-                // nobody waits for it any more
+                // The file was removed, so there is nothing to cancel.
             }
             catch (EosException failure)
             {
@@ -54,8 +54,8 @@ internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
         return cancels ? Reply.Done : Reply.Ok(Encoding.ASCII.GetBytes(id));
     }
 
-    /// <summary>What has become of a request, in EOS's words.</summary>
-    /// <param name="text">Its id, then a path on each line.</param>
+    /// <summary>Returns the status of a prepare request in EOS's JSON format.</summary>
+    /// <param name="text">The request id, followed by one path per line.</param>
     public async Task<Reply> QueryAsync(string text, CancellationToken cancel)
     {
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);

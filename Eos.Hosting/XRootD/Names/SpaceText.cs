@@ -3,11 +3,11 @@ using Eos.Api;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>How much room there is, in the protocol's words.</summary>
+/// <summary>Formats the capacity and usage of a space for XRootD clients.</summary>
 internal static class SpaceText
 {
     /// <summary>
-    /// As `statvfs`: places, free megabytes, per cent used; the same again of what only stages files.
+    /// Formats a <c>statvfs</c> response: writable filesystems, free MiB, percent used, and zeros for staging.
     /// </summary>
     public static string OfFilesystem(SpaceView space) =>
         string.Create(
@@ -15,7 +15,7 @@ internal static class SpaceText
             $"{space.Sums.Writable} {space.Sums.FreeRw >> 20} {PerCent(space.Sums.Used, space.Sums.Capacity)} 0 0 0"
         );
 
-    /// <summary>As `query space`, in bytes.</summary>
+    /// <summary>Formats a <c>query space</c> response, with sizes in bytes.</summary>
     public static string OfBytes(SpaceView space) =>
         string.Create(
             CultureInfo.InvariantCulture,

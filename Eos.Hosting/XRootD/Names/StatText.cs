@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>What is known of a file or directory, in the protocol's words.</summary>
+/// <summary>Formats the status of a file or directory for XRootD clients.</summary>
 internal static class StatText
 {
     private const int MayEnter = 1,
@@ -22,14 +22,12 @@ internal static class StatText
             $"{(long)file.Id.Inode} {file.Length} {MayRead | MayWrite} {file.Modified.Seconds}"
         );
 
-    /// <remarks>
-    /// The flags say what somebody may do, by the mode alone: rules of access are applied when it is tried.
-    /// </remarks>
+    /// <remarks>The permission flags reflect only the mode. Access rules are checked on actual access.</remarks>
     public static string Of(GatewayProtocol.Entry entry, UserBook users)
     {
         var (mode, owner, times, _) = entry.Attributes;
         var isDirectory = entry.Kind == GatewayProtocol.EntryKind.Directory;
-        var id = (long)(isDirectory ? entry.Id : new FileId(entry.Id).Inode); // signed in the protocol
+        var id = (long)(isDirectory ? entry.Id : new FileId(entry.Id).Inode); // The id is signed in the protocol.
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{id} {entry.Size} {FlagsOf(entry)} {times.Modified.Seconds} {times.Changed.Seconds} "
@@ -37,7 +35,7 @@ internal static class StatText
         );
     }
 
-    /// <summary>The fields of stat(2), as mounts of EOS read them.</summary>
+    /// <summary>Formats the fields of stat(2) as EOS's FUSE clients expect them.</summary>
     public static string OfInode(GatewayProtocol.Entry entry)
     {
         const int blockSize = 4096,
@@ -74,7 +72,7 @@ internal static class StatText
         return (byte)flags;
     }
 
-    /// <summary>A checksum behind the text of an entry, as lists have it.</summary>
+    /// <summary>Formats the checksum suffix of a listing entry.</summary>
     public static string SumOf(Checksum sum) =>
         sum.Hex.Length > 0
             ? $" [ {RootChecksumNames.NameOf(sum.Type)}:{sum.Hex} ]"
@@ -85,10 +83,10 @@ internal static class StatText
     private static string WithoutSpaces(string name) => name.Replace(' ', '_');
 }
 
-/// <summary>Collects the answer to a request for a list of names.</summary>
+/// <summary>Builds the response to a directory listing request.</summary>
 internal sealed class ListText(bool withStat, bool withSums, UserBook users)
 {
-    /// <summary>By this head clients know that each name is followed by what is known of it.</summary>
+    /// <summary>The header that indicates to clients that each name is followed by its status.</summary>
     private const string Head = ".\n0 0 0 0\n";
 
     private readonly StringBuilder _text = new();
@@ -96,7 +94,7 @@ internal sealed class ListText(bool withStat, bool withSums, UserBook users)
 
     public int Length => _text.Length;
 
-    /// <summary>A name with a line end can't be told from two names, and is left out.</summary>
+    /// <summary>Adds an entry. Names that contain a newline are omitted, since they would parse as two names.</summary>
     public void Add(GatewayProtocol.Entry entry)
     {
         if (entry.Name.Contains('\n', StringComparison.Ordinal))
@@ -113,7 +111,7 @@ internal sealed class ListText(bool withStat, bool withSums, UserBook users)
             _text.Append(StatText.SumOf(entry.Checksum));
     }
 
-    /// <summary>What was added since the last time.</summary>
+    /// <summary>Returns and clears the buffered text.</summary>
     public byte[] Take(bool isLast)
     {
         if (isLast && !_isEmpty)

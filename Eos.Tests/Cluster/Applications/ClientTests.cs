@@ -17,7 +17,7 @@ using static Eos.Tests.Support.Application;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Applications that are only clients.</summary>
+/// <summary>Tests applications that use Eos only as a client.</summary>
 [Collection(ApplicationsCollection.Name)]
 public sealed class ClientTests(SharedInstance instance)
 {

@@ -17,7 +17,7 @@ public sealed class ComponentsTests
     {
         using var folder = new TemporaryFolder();
 
-        // the application's own configuration, with Eos's below it
+        // The application's own configuration, with that of Eos as the fallback.
         var database = $"Data Source={folder.Path}/journal.db";
         var config = ConfigurationFactory
             .ParseString(
@@ -40,9 +40,9 @@ public sealed class ComponentsTests
             .WithFallback(EosNode.Configuration);
         using var system = ActorSystem.Create("application", config);
         var cluster = Akka.Cluster.Cluster.Get(system);
-        cluster.Join(cluster.SelfAddress); // a cluster of one
+        cluster.Join(cluster.SelfAddress); // a single-node cluster
 
-        // Eos: directories and gateway, a client, the data port, and a filesystem that uses it
+        // Start the namespace and gateway, a client, the data port and a filesystem.
         var key = new CapabilityKey(1, [.. new byte[32]]);
         var eos = EosNode.Start(system, cluster.SelfRoles, () => key);
         var caller = new GatewayProtocol.Claim(0, 0, "root", "localhost", "example");
@@ -77,7 +77,7 @@ public sealed class ComponentsTests
             .StartFilesystem(system, eos, identity, FstProtocol.ConfigStatus.ReadWrite, new FolderDisk(disk))
             .Gate;
 
-        // clients in other processes use the same class
+        // Clients in other processes use the same class.
         await client.MakeDirectoryAsync("/eos/dev/letters/2026", parents: true);
         await Eventually.Is(
             () => client.FilesystemsAsync(),

@@ -13,7 +13,7 @@ using static Eos.Tests.Support.Application;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>An embedded node is a whole node.</summary>
+/// <summary>Checks that an embedded node has all the features of a standalone node.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class EmbeddedNodeTests : IDisposable
 {
@@ -150,7 +150,7 @@ public sealed class EmbeddedNodeTests : IDisposable
         Assert.Equal(2u, (await proxy.Files.StatAsync("/eos/dev/file")).Replicas);
         Assert.Equal(2, Regex.Count(await RunAsync(proxy.Files, "qdb ls -m"), "role=voter"));
 
-        // a response that is larger than the application's frames
+        // The listing is larger than the application's max frame size.
         await proxy.Files.MakeDirectoryAsync("/eos/dev/many");
         var names = Enumerable.Range(0, 600).Select(n => $"{n:d3}{new string('x', 250)}").ToList();
         await Parallel.ForEachAsync(names, async (name, cancel) =>
@@ -172,7 +172,7 @@ public sealed class EmbeddedNodeTests : IDisposable
         Assert.Equal("hello", await ReadTextAsync(proxy.Files, "/eos/dev/file"));
         Assert.Equal("later", await ReadTextAsync(proxy.Files, "/eos/dev/later"));
 
-        // a node with a new folder joins, although the others are too few to found an instance
+        // A node with a new folder joins, although too few nodes are up to create a new instance.
         await using var four = await StartAsync(akka => Storage(Join(akka, two, "storage"), "four"));
         Assert.Equal(
             "hello",

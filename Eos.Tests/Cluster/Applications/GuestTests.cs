@@ -11,7 +11,9 @@ using static Eos.Tests.Support.Application;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>An embedded node leaves the application's names, settings, start and shutdown alone.</summary>
+/// <summary>
+/// Checks that an embedded node does not interfere with the application's actor names, settings, startup or shutdown.
+/// </summary>
 [Collection(ClustersCollection.Name)]
 public sealed class GuestTests : IDisposable
 {

@@ -14,7 +14,7 @@ using static Eos.Tests.Support.Application;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Eos in applications with Akka.Hosting.</summary>
+/// <summary>Tests Eos in applications that use Akka.Hosting.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class HostingTests : IDisposable
 {
@@ -44,7 +44,7 @@ public sealed class HostingTests : IDisposable
             await application.Files.PutAsync(File, new MemoryStream("hello"u8.ToArray()));
         }
 
-        // the application's journal was in memory; that of Eos is not
+        // The application's journal is in memory, but the Eos journal is persistent.
         await using (var again = await StartAsync(Compose))
             Assert.Equal("hello", await ReadAsync(again.Files));
 
@@ -93,7 +93,7 @@ public sealed class HostingTests : IDisposable
         Assert.Contains("EosOptions.Shared", refusal.Message);
         await second.System.WhenTerminated.WaitAsync(Eventually.Timeout);
 
-        // all nodes of an application name the same folder
+        // All nodes of an application use the same folder name.
         await using var one = await StartAsync(akka => Share(akka, "host-a/data"));
         await one.Files.MakeDirectoryAsync("/eos/dev/letters");
         await one.Files.PutAsync(File, new MemoryStream("hello"u8.ToArray()));
@@ -109,7 +109,7 @@ public sealed class HostingTests : IDisposable
         var taken = await Assert.ThrowsAsync<EosException>(() => third.Files.StatAsync("/eos/dev"));
         Assert.Contains("that id is taken", taken.Message);
 
-        // the first file was stored while there was one node
+        // The first file was stored when there was only one node, so it has a single replica.
         await one.DisposeAsync();
         var health = await Eventually.Is(
             () => two.Files.AdministerAsync("health", "", []),
@@ -123,7 +123,7 @@ public sealed class HostingTests : IDisposable
         );
         Assert.DoesNotContain(health.Lines, line => line.Contains("repair begins"));
 
-        // after a restart, only the configuration knows the absent disk
+        // After a restart, the offline disk is recorded only in the configuration.
         await two.DisposeAsync();
         await using var again = await StartAsync(akka => Share(akka, "host-b/data"));
         Assert.Equal("\u0001", await ReadTextAsync(again.Files, "/eos/dev/letters/second"));

@@ -3,7 +3,7 @@ using Eos.Hosting;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>One <see cref="TemporaryInstance"/> for the tests of clients.</summary>
+/// <summary>A <see cref="TemporaryInstance"/> shared by the client tests.</summary>
 public sealed class SharedInstance : IAsyncLifetime
 {
     public TemporaryInstance Eos { get; private set; } = null!;

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A write of an application that fails or is cancelled leaves the file as it was.</summary>
+/// <summary>Checks that a failed or canceled write leaves the file unchanged.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<ReplicaNodes>, IAsyncLifetime
 {
@@ -98,7 +98,9 @@ public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<Replic
         return Encoding.ASCII.GetString(bytes.ToArray());
     }
 
-    /// <summary>Gives one piece, runs the action at the second read, and then looks like a stream at its end.</summary>
+    /// <summary>
+    /// Returns one chunk, runs the action on the second read, and then reports the end of the stream.
+    /// </summary>
     private sealed class EndingSource(Action atSecondRead) : MemoryStream(Piece)
     {
         private int _reads;

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What the callers of a gate hear when its actor fails, or is silent.</summary>
+/// <summary>Tests the errors that an <c>ActorGate</c> returns when its actor stops or does not respond.</summary>
 public sealed class ActorGateTests : IAsyncLifetime
 {
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);

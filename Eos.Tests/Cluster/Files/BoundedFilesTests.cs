@@ -3,14 +3,13 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// The files of a member under constant overwriting: log and state together, trimmed and given back by the member
-/// itself.
+/// Checks that a Raft member trims its log and state files and frees their space under constant overwrites.
 /// </summary>
 public sealed class BoundedFilesTests
 {
     private const int Size = 50_000;
     private const int Rounds = 400;
-    private const long Max = 10 << 20; // of 20 MB that are written
+    private const long Max = 10 << 20; // 20 MB are written per pass
 
     [Theory]
     [InlineData("eos.raft.log.keep-size = 1 MiB")]

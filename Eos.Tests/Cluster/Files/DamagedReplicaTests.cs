@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Commands that drop and move replicas, when one of two has damage that nobody has seen.</summary>
+/// <summary>Tests the commands that drop and move replicas when one of two has undetected damage.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class DamagedReplicaTests(ReplicaNodes nodes) : IClassFixture<ReplicaNodes>
 {

@@ -10,7 +10,9 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A filesystem's actor over a real folder and a real journal; the test plays directories and view.</summary>
+/// <summary>
+/// Runs a filesystem actor on a real folder and journal. The test acts as the directories and the view.
+/// </summary>
 public abstract class FilesystemActorFixture : IAsyncLifetime
 {
     private static readonly FilesystemSettings Settings = new(
@@ -60,8 +62,8 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
     }
 
     /// <summary>
-    /// The bytes are there again before the directory has noted that they were gone; the test hands on what the
-    /// restorer asks, so it knows what comes first.
+    /// The replica is restored before the directory acknowledges its deletion. The test forwards the restore actor's
+    /// requests itself, to control the order.
     /// </summary>
     [Fact]
     public async Task A_replica_that_is_wanted_while_its_deletion_is_not_noted_is_attached_once_it_is()
@@ -69,7 +71,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
         await KeptAsync(5);
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(5)]));
         var notice = await Said<ReplicaDropped>();
-        Actor.Tell(new LeftBad(new FileId(5), ReplicaFault.Missing)); // a repair can fail after the deletion
+        Actor.Tell(new LeftBad(new FileId(5), ReplicaFault.Missing)); // A repair can fail after the deletion.
         await ReportUntil(report => !report.Missing.IsEmpty);
         var capability = FilesystemCase.Capability(5, CapabilityOperation.Read);
         capability = capability with
@@ -86,7 +88,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
             )
         );
 
-        await HandOnAsync<Begin>(); // refused
+        await HandOnAsync<Begin>(); // rejected
         Actor.Tell(new Noted(notice.Op));
         await HandOnAsync<Begin>();
         await HandOnAsync<Finish>();
@@ -170,7 +172,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
     }
 
     /// <summary>
-    /// The next word of that kind to a directory; what was not answered soon is said again, and may stand before it.
+    /// Returns the next message of type <c>T</c> sent to a directory, skipping others such as retries.
     /// </summary>
     private protected async Task<T> Said<T>()
     {
@@ -179,7 +181,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
                 return said;
     }
 
-    /// <summary>What the restorer asks of its filesystem goes on to it.</summary>
+    /// <summary>Forwards the restore actor's next request to the filesystem actor.</summary>
     private protected async Task HandOnAsync<T>()
         where T : notnull => Actor.Tell(await GateOfRestorer.Next<T>(), GateOfRestorer.LastSender);
 

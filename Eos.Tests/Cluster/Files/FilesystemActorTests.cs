@@ -9,7 +9,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>How a filesystem's actor boots, stores and deletes.</summary>
+/// <summary>Tests how a filesystem actor boots, stores uploads and deletes replicas.</summary>
 public sealed class FilesystemActorTests : FilesystemActorFixture
 {
     [Fact]
@@ -119,9 +119,10 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
         Assert.Equal([new FileId(5)], again.Files.ToArray());
         Actor.Tell(new Noted(again.Op));
 
-        // a second order is stored behind the end of the first: its notice says that the end is stored
+        // The second order is journaled after the first one's completion, so its notification proves that the
+        // completion is stored.
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(6)]));
-        while ((await Said<ReplicaDropped>()).Op == again.Op) { } // repeated before it was noted
+        while ((await Said<ReplicaDropped>()).Op == again.Op) { } // skip earlier retries
         await RestartAsync();
         Assert.Equal([new FileId(6)], (await Said<ReplicaDropped>()).Files.ToArray());
     }

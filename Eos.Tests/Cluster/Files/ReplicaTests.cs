@@ -40,7 +40,7 @@ public sealed class ReplicaNodes : IAsyncLifetime
             );
     }
 
-    /// <summary>Ends without a word.</summary>
+    /// <summary>Stops a member abruptly, without leaving the cluster.</summary>
     public async Task CrashAsync(EosMember member)
     {
         Members.Remove(member);
@@ -57,7 +57,7 @@ public sealed class ReplicaNodes : IAsyncLifetime
     }
 }
 
-/// <summary>What becomes of a file's replicas when disks and nodes fail; each test has a file of its own.</summary>
+/// <summary>Tests a file's replicas under disk and node failures. Each test uses its own file.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNodes>, IAsyncLifetime
 {
@@ -114,14 +114,14 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
             piece.CopyTo(changed, at);
             await file.WriteAsync(piece, at);
         }
-        Assert.Equal(Bytes, await GetAsync()); // nobody sees them yet
+        Assert.Equal(Bytes, await GetAsync()); // not visible before the sync
         await file.SyncAsync();
         Assert.Equal(changed, await GetAsync());
         var part = new byte[200];
         Assert.Equal(100, await file.ReadAsync(part, changed.Length - 100));
         Assert.Equal(changed[^100..], part[..100]);
 
-        for (var i = 0; i < 10; i++) // each time another replica may be the one that takes the changes
+        for (var i = 0; i < 10; i++) // a different replica may be the head each time
         {
             await file.WriteAsync("x"u8.ToArray(), i);
             await file.SyncAsync();
@@ -148,7 +148,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
         }
     }
 
-    /// <summary>As many places as wanted, and each has the right bytes; returns them.</summary>
+    /// <summary>Waits until the file has the expected number of intact replicas, and returns their locations.</summary>
     private async Task<ImmutableArray<FsId>> WholeAsync(int replicas = 2)
     {
         var info = await Eventually.Is(
@@ -192,7 +192,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
         bad[1000] ^= 4;
         File.WriteAllBytes(path, bad);
         await ReadsRightAsync();
-        await Client.VerifyReplicasAsync(Path); // readers may all have gone to the good one
+        await Client.VerifyReplicasAsync(Path); // all reads may have used the good replica
         await TellsAsync(fs, faults => faults.Broken > before.Broken && faults.Open == 0);
         await WholeAsync();
     }
@@ -249,7 +249,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     {
         var file = (await InfoAsync()).File.Id;
 
-        // the new place may be the old one, whose filesystem has not heard yet that its deletion is noted
+        // The new location may be the old filesystem, whose deletion may not be acknowledged yet.
         for (var round = 0; round < 20; round++)
         {
             var place = (await WholeAsync())[0];

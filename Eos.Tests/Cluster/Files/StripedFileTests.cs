@@ -7,9 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>
-/// A file in six stripes on seven filesystems: what becomes of it when disks fail, and when it gets another layout.
-/// </summary>
+/// <summary>Tests disk failures and layout conversion for a six-stripe file on seven filesystems.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class StripedFileTests : IAsyncLifetime
 {
@@ -176,7 +174,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     private static FsId SpareBeside(IEnumerable<FsId> places) =>
         Enumerable.Range(1, 7).Select(id => new FsId((uint)id)).Except(places).First();
 
-    /// <summary>What a server leaves that dies after it has made a copy, before the directory hears of it.</summary>
+    /// <summary>Simulates a server that crashed after writing a copy but before notifying the directory.</summary>
     private void LeaveUnattached(FileId file, OpenId open, FsId from, FsId to, bool isDamaged)
     {
         using var stored = _eos.DiskOf(from).Open(file, open);
@@ -209,7 +207,10 @@ public sealed class StripedFileTests : IAsyncLifetime
         Assert.Equal(Bytes, got.ToArray());
     }
 
-    /// <summary>The file has bytes at these places and no others, and can do without any two of them.</summary>
+    /// <summary>
+    /// Waits until the file is stored at exactly these locations, then checks that it is readable and that no stripe is
+    /// missing.
+    /// </summary>
     private async Task WholeAsync(FileId file, IEnumerable<FsId> places)
     {
         var wanted = places.Order().ToList();

@@ -7,7 +7,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What a filesystem's actor makes of what an earlier run has left.</summary>
+/// <summary>Tests how a filesystem actor handles the files left by an earlier run.</summary>
 public sealed class SweepActorTests : FilesystemActorFixture
 {
     [Fact]

@@ -10,14 +10,14 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>`ns compact` on a whole node.</summary>
+/// <summary>Tests <c>ns compact</c> on a complete node.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class CompactionTests
 {
     private const int Directories = 5;
     private const int Children = 12;
 
-    // nobody loses the role because the machine is busy
+    // Long timeouts, so that a busy machine does not cause a change of master.
     private static readonly string[] Calm =
     [
         .. RelaxedRaftTimeouts.Settings,

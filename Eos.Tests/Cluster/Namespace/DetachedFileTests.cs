@@ -8,9 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>
-/// What directories and views, as actors, make of files that were removed. The filesystem is played by the test.
-/// </summary>
+/// <summary>Tests how the directory and view actors handle removed files. The test acts as the filesystem.</summary>
 public sealed class DetachedFileTests : ActorTest
 {
     private static readonly DirectoryId Dev = new(3);

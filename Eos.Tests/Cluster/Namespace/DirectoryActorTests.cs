@@ -11,7 +11,9 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>When a directory answers: after its events are stored, and Unknown when nobody can say.</summary>
+/// <summary>
+/// Checks that a directory replies only after its events are stored, and with Unknown if the outcome is uncertain.
+/// </summary>
 public sealed class DirectoryActorTests : ActorTest
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
@@ -87,11 +89,11 @@ public sealed class DirectoryActorTests : ActorTest
         var next = Start();
         next.Tell(new ReadPage(DirectoryModel.Id, new OpId(default, 78), "", 10));
         var stored = ExpectMsg<Page>(Soon).Entries.Select(e => e.Name).ToList();
-        Assert.Contains("before", stored); // of "after" nobody can say: it was told so
+        Assert.Contains("before", stored); // "after" got Unknown, so it may or may not be stored
         Assert.DoesNotContain(name, stored);
     }
 
-    /// <summary>Its supervisor would restart it, with a write under way.</summary>
+    /// <summary>By default the supervisor would restart the actor while a write is still in progress.</summary>
     [Fact]
     public void A_fault_ends_the_directory_and_is_unknown_to_all_who_wait()
     {
@@ -203,8 +205,8 @@ public sealed class DirectoryActorTests : ActorTest
     }
 
     /// <summary>
-    /// A node that was stopped for a while wakes with questions in its mailboxes, and does not know yet that its
-    /// directories live elsewhere.
+    /// A node that resumes after a pause has queries in its mailboxes, and has not yet detected that its directories
+    /// moved to another node.
     /// </summary>
     [Fact]
     public void Nothing_is_answered_once_the_nodes_session_has_run_out()

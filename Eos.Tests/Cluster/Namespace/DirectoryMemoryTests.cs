@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Who goes to sleep when the directories of a node use too much.</summary>
+/// <summary>Tests which directories are passivated when those of a node exceed their memory limit.</summary>
 public sealed class DirectoryMemoryTests() : ActorTest(FusedDisk.Config)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);

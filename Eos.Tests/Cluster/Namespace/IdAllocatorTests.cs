@@ -7,7 +7,7 @@ using static Eos.Namespace.IdProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Blocks of numbers, given once each.</summary>
+/// <summary>Checks that each block of ids is allocated only once.</summary>
 public sealed class IdAllocatorTests() : ActorTest(FusedDisk.Config)
 {
     [Fact]
@@ -36,7 +36,7 @@ public sealed class IdAllocatorTests() : ActorTest(FusedDisk.Config)
         Assert.Equal(150ul, given.Max());
     }
 
-    /// <summary>Creates come faster than blocks: so many in the time of an answer.</summary>
+    /// <summary>Files are created faster than blocks arrive; the parameter is the creates per round trip.</summary>
     [Theory]
     [InlineData(14)]
     [InlineData(700)]

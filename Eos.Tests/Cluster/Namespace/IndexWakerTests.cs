@@ -8,7 +8,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Who is woken by the rows of an index. Group and directories are played by the test.</summary>
+/// <summary>Tests which directories an index scan wakes. The test acts as the Raft group and the directories.</summary>
 public sealed class IndexWakerTests : ActorTest
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);

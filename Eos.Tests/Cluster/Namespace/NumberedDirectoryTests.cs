@@ -12,8 +12,8 @@ using PageRow = Eos.Kv.SystemProtocol.PageRow;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// What it costs to ask a directory of many files about their numbers, as each filesystem does after its start. Names
-/// are in another order than numbers: f10 comes before f9.
+/// Tests the cost of querying a large directory by file id, as each filesystem does at startup. Name order differs from
+/// id order: f10 comes before f9.
 /// </summary>
 public sealed class NumberedDirectoryTests : ActorTest
 {
@@ -117,7 +117,7 @@ public sealed class NumberedDirectoryTests : ActorTest
     {
         _pages.Open(new TimeoutException("the store is slow"));
         _directory.Tell(new AskRemoved(DirectoryModel.Id, Call(), new DirectoryId(5), default), _answers.Ref);
-        Assert.True((await _answers.Next<RemovalDecided>()).Removed); // no page has a directory
+        Assert.True((await _answers.Next<RemovalDecided>()).Removed); // no page has a subdirectory, so none is read
 
         var replica = new FstProtocol.AttachReplica(
             DirectoryModel.Id,
@@ -159,7 +159,7 @@ public sealed class NumberedDirectoryTests : ActorTest
 
     private Call Call() => new(new OpId(DirectoryModel.Client, 1_000 + ++_number), 0, Eos.Identity.Caller.Root);
 
-    /// <summary>Reads of many pages wait until the gate is open.</summary>
+    /// <summary>A page store that blocks reads of more than four pages until the gate is opened.</summary>
     private sealed class GatedPages(IPageStore pages) : IPageStore
     {
         private readonly TaskCompletionSource _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>When the cleaner of the recycle bin gives orders to its gateway, and when it does not.</summary>
+/// <summary>Tests when the recycle bin cleaner sends requests to its gateway.</summary>
 [Obsolete("Tests a type that is kept for programs which use it.")]
 public sealed class RecycleCleanerTests : ActorTest
 {
@@ -58,7 +58,7 @@ public sealed class RecycleCleanerTests : ActorTest
         var instance = CreateTestProbe();
         _cleaner = Sys.ActorOf(RecycleCleaner.Props(instance.Ref, () => _holds, _clock, Beat));
         instance.ExpectMsg<InstanceProtocol.Subscribe>();
-        NothingNew(); // it does not know the policy
+        NothingNew(); // the cleaner has no policy yet
         _cleaner.Tell(
             new InstanceProtocol.Published(
                 InstanceState
@@ -68,7 +68,7 @@ public sealed class RecycleCleanerTests : ActorTest
         );
     }
 
-    /// <summary>The next order; those of before may have been repeated on the way.</summary>
+    /// <summary>Returns the cleaner's next new request, skipping retries of earlier ones.</summary>
     private Administer Ordered(bool isCount)
     {
         var order = (Administer)FishForMessage(m => m is Administer a && _seen.Add(a.Head.Op));

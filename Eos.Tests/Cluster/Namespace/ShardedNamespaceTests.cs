@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What the namespace promises of many directories, with the directories on several nodes.</summary>
+/// <summary>Tests the namespace's guarantees across directories that are sharded over several nodes.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ShardedNamespaceTests
 {
@@ -31,7 +31,7 @@ public sealed class ShardedNamespaceTests
         var used = await nodes.AwakeAsync(DirectorySharding.TypeName);
         Assert.Contains(directories, d => used.Contains(d.ToString()));
 
-        // sums that are still on their way up wake directories too: then once more
+        // Usage totals that are still propagating also wake directories, so retry if needed.
         var expected = Enumerable
             .Range(0, count)
             .SelectMany(i => (string[])[$"{Top}/d{i}/", $"{Top}/d{i}/e/", $"{Top}/d{i}/f"])
@@ -49,7 +49,7 @@ public sealed class ShardedNamespaceTests
             "a walk wakes nobody"
         );
 
-        // one that is used wakes, and another walk shows what it did
+        // A write wakes its directory, and the next walk shows the change.
         await nodes.Client(1).TouchAsync($"{Top}/d7/e/new", placed: false);
         Assert.Contains($"{Top}/d7/e/new", await FoundAsync(nodes, Top));
     }
@@ -111,14 +111,14 @@ public sealed class ShardedNamespaceTests
             .Concat([$"{Top}/", $"{Top}/from/", $"{Top}/to/"])
             .Order(StringComparer.Ordinal);
         Assert.Equal(expected, found.Order(StringComparer.Ordinal));
-        foreach (var i in Enumerable.Range(0, count)) // also those above it know where it is
+        foreach (var i in Enumerable.Range(0, count)) // the path built from parent links is also correct
             Assert.Equal(
                 $"{Top}/to/d{i}/below",
                 ((DirectoryInformation)await nodes.Client(i).InfoAsync($"{Top}/to/d{i}/below")).Path
             );
     }
 
-    /// <summary>These nodes have no group.</summary>
+    /// <summary>These nodes have no Raft group, so one node hosts the configuration actor.</summary>
     [Fact]
     public async Task What_is_configured_through_one_node_is_followed_by_the_others_and_survives_the_node_that_keeps_it()
     {

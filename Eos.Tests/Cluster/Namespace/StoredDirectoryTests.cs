@@ -12,7 +12,9 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A directory of many pages in the real stores: it is read in its sleep, and wakes as it was.</summary>
+/// <summary>
+/// Checks, with the real stores, that a multi-page directory is readable while passivated and recovers unchanged.
+/// </summary>
 public sealed class StoredDirectoryTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Sums of trees through directory actors with a journal in memory.</summary>
+/// <summary>Tests tree totals through directory actors with an in-memory journal.</summary>
 public sealed class TotalsTests : ActorTest
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
@@ -40,7 +40,6 @@ public sealed class TotalsTests : ActorTest
         await Is("/", tree => tree is { Files: 0, Directories: 3, Bytes: 0 });
     }
 
-    /// <summary>Scenario 37.</summary>
     [Fact]
     public async Task A_change_of_names_goes_up_as_long_as_directories_pass_it_on()
     {

@@ -9,7 +9,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>`ns` orders through a gateway, with the upkeep of the node in this process.</summary>
+/// <summary>Tests the <c>ns</c> commands through a gateway, with an in-process upkeep actor.</summary>
 public sealed class UpkeepTests : ActorTest
 {
     private readonly EosInProcess _eos;

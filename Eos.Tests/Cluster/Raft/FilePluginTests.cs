@@ -7,14 +7,14 @@ using Microsoft.Data.Sqlite;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A node's own journal does what a journal must.</summary>
+/// <summary>Runs the journal conformance tests on a node's local journal.</summary>
 public sealed class FileJournalConformance : JournalConformance, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
     protected override string Hocon => FilePlugins.Hocon(_folder.Of("journal.db"));
 
-    /// <summary>The library stores an id of its own run instead.</summary>
+    /// <summary>Akka.Persistence.Sql replaces the writer id with its own, so this reads the stored one.</summary>
     protected override string StoredWriter(string sent)
     {
         using var stored = SqliteFile.Open(_folder.Of("journal.db"), create: false, Eventually.Timeout);
@@ -23,7 +23,7 @@ public sealed class FileJournalConformance : JournalConformance, IDisposable
         return rows.Text(0);
     }
 
-    /// <summary>The library gives all events of a transaction one time.</summary>
+    /// <summary>Akka.Persistence.Sql gives all events in a transaction the same timestamp.</summary>
     [Fact]
     public async Task Writes_of_many_actors_share_transactions()
     {
@@ -40,7 +40,7 @@ public sealed class FileJournalConformance : JournalConformance, IDisposable
     public void Dispose() => _folder.Dispose();
 }
 
-/// <summary>A node's own snapshot store does what a snapshot store must.</summary>
+/// <summary>Runs the snapshot store conformance tests on a node's local snapshot store.</summary>
 public sealed class FileSnapshotStoreConformance : SnapshotStoreConformance, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -50,7 +50,9 @@ public sealed class FileSnapshotStoreConformance : SnapshotStoreConformance, IDi
     public void Dispose() => _folder.Dispose();
 }
 
-/// <summary>A node's own file is that of Akka.Persistence.Sql, by whichever name the plugins go.</summary>
+/// <summary>
+/// Checks that a node's local journal file is compatible with Akka.Persistence.Sql under every plugin name.
+/// </summary>
 public sealed class FilePluginTests : IDisposable
 {
     private const string Quiet = "\nakka.loglevel = OFF\nakka.stdout-loglevel = OFF";
@@ -60,7 +62,7 @@ public sealed class FilePluginTests : IDisposable
 
     private sealed record Say(string Text);
 
-    /// <summary>Remembers words: the first three by a snapshot, the others by events.</summary>
+    /// <summary>Accumulates strings. Saves a snapshot after the third and stores the others as events.</summary>
     private sealed class Memory : ReceivePersistentActor
     {
         private string _text = "";
@@ -143,7 +145,7 @@ public sealed class FilePluginTests : IDisposable
         Assert.Equal("b", await SayAsync(hocon, "b"));
     }
 
-    /// <summary>SQLite notes it in the head of the file.</summary>
+    /// <summary>SQLite records WAL mode in bytes 18 and 19 of the file header.</summary>
     [Fact]
     public async Task The_file_is_written_ahead()
     {
@@ -174,7 +176,9 @@ public sealed class FilePluginTests : IDisposable
         return answer;
     }
 
-    /// <summary>The actor ends when the snapshot is stored and the events before it are deleted.</summary>
+    /// <summary>
+    /// Sends the third string and waits for the actor to save its snapshot, delete its events and stop.
+    /// </summary>
     private static async Task SnapshotAsync(string hocon, string text)
     {
         using var system = ActorSystem.Create("memory", hocon);

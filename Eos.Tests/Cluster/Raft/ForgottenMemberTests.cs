@@ -5,7 +5,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Members that come back with other files than they had.</summary>
+/// <summary>Tests Raft members that restart with lost or outdated files.</summary>
 [Collection(ClustersCollection.Name)]
 public class ForgottenMemberTests
 {
@@ -18,7 +18,7 @@ public class ForgottenMemberTests
         await group.Agreed();
         await Task.WhenAll(group.Members.Select(m => m.Stop()));
         lost.Lose();
-        await Task.WhenAll(group.Members.Select(m => m.Start())); // the others have it on disk whom they met
+        await Task.WhenAll(group.Members.Select(m => m.Start())); // the others have their known peers on disk
         var why = (await lost.Stopped.WaitAsync(Eventually.Timeout)).Message;
         Assert.Contains(lost.Folder, why, StringComparison.Ordinal);
         Assert.Contains("raft-remove-member", why, StringComparison.Ordinal);
@@ -57,7 +57,7 @@ public class ForgottenMemberTests
         await group.Write("a=1");
         var old = (await group.Followers())[0];
         var why = (string?)null;
-        // a leader knows what it was acknowledged; one that came to lead on the way may not have heard of it yet
+        // Only a leader that received the acknowledgements detects the rollback, so retry if the leader changed.
         for (var tries = 0; why is null && tries < 10; tries++)
             why = await PutBack(group, old);
         Assert.Contains("old copy", why, StringComparison.Ordinal);
@@ -71,10 +71,8 @@ public class ForgottenMemberTests
         );
     }
 
-    /// <summary>
-    /// Takes a copy of a member's files, lets it acknowledge more and puts the copy in their place; why it stopped, or
-    /// null when the leadership moved meanwhile.
-    /// </summary>
+    /// <summary>Copies a member's files, lets the member acknowledge more entries, and restores the copy.</summary>
+    /// <returns>The reason why the member stopped, or null if the leader changed meanwhile.</returns>
     private static async Task<string?> PutBack(TestGroup group, TestMember old)
     {
         await group.Agreed();

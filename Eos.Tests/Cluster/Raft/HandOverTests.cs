@@ -4,7 +4,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Members that are asked to stop: another leads first, and whoever waits for an answer gets one.</summary>
+/// <summary>Checks that a stopping member first transfers leadership, and answers all waiting requests.</summary>
 [Collection(ClustersCollection.Name)]
 public class HandOverTests
 {
@@ -12,7 +12,7 @@ public class HandOverTests
     public async Task A_leader_that_is_to_stop_hands_over_while_it_lives()
     {
         await using var group = await TestGroup.Start(3);
-        // whoever leads: on a busy machine that may change by itself
+        // Find the leader on each attempt, because it may change on a busy machine.
         await Eventually.Is(
             async () => await (await group.Leader()).Change(new Retire()),
             said => said == "done",

@@ -9,7 +9,9 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>How a client of the group sends, and sends again. The member beside it is played by the test.</summary>
+/// <summary>
+/// Tests how the metadata store client sends and retries requests. The test acts as the local member.
+/// </summary>
 public sealed class KvClientTests : ActorTest
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);

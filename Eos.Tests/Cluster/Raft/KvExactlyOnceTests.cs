@@ -5,15 +5,14 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Whatever happens to leaders, what a client asks for happens once, and is answered.</summary>
+/// <summary>Checks that each client request is applied exactly once and answered, despite leader changes.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class KvExactlyOnceTests
 {
     private const int Numbers = 4_000;
 
     /// <summary>
-    /// Numbers are taken one by one while the leadership moves and leaders end; in the end as many are taken as were
-    /// asked for.
+    /// Allocates numbers one by one while leaders step down and stop, then checks that none is skipped or repeated.
     /// </summary>
     [Fact]
     public async Task Every_entry_happens_once_while_leaders_come_and_go()
@@ -31,7 +30,7 @@ public sealed class KvExactlyOnceTests
                 await Eventually.Is(
                     async () =>
                     {
-                        // refused while that one lags behind
+                        // The transfer is rejected while the successor lags behind.
                         await leader.Member.Ask<object>(new HandOver(next.Id), Eventually.Timeout);
                         return (await leader.Describe()).Leadership.Serves;
                     },
@@ -52,7 +51,7 @@ public sealed class KvExactlyOnceTests
         Assert.Equal((ulong)taken.Count, taken.Max() - taken.Min() + 1);
     }
 
-    /// <summary>Some at a time, so that there is always something under way.</summary>
+    /// <summary>Allocates numbers in concurrent batches, so that requests are always in flight.</summary>
     private static async Task<List<ulong>> TakeMany(KvNode node)
     {
         var client = node.Client;

@@ -7,7 +7,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>
-/// What a node believes of its session, and when. The group is played by the test; time stands still.
+/// Tests when a node treats its session as valid. The test acts as the Raft group and controls the clock.
 /// </summary>
 public sealed class NodeSessionTests : ActorTest
 {
@@ -42,7 +42,7 @@ public sealed class NodeSessionTests : ActorTest
         Grant(asked);
         AwaitAssert(() => Assert.True(_session.Holds), Soon);
         _clock.Advance(TimeSpan.FromSeconds(0.95));
-        Assert.False(_session.Holds); // 3 s less the drift of clocks
+        Assert.False(_session.Holds); // 3 s minus the allowed clock drift
     }
 
     [Fact]
@@ -113,11 +113,11 @@ public sealed class NodeSessionTests : ActorTest
         Assert.Null(_session.FenceOf("shard"));
     }
 
-    /// <summary>The next request that is of that kind.</summary>
+    /// <summary>Returns the next request whose entry has type <c>T</c>.</summary>
     private KvCall Asked<T>() => FishForMessage<KvCall>(c => c.Entry is T, Soon);
 
     /// <summary>
-    /// A renewal that was certainly sent after the clock was last moved: its sender has answered in between.
+    /// Returns a renewal sent after the last clock change. An <c>Identify</c> round trip skips earlier ones.
     /// </summary>
     private KvCall AskedFromNowOn()
     {

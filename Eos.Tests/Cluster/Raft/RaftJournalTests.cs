@@ -9,7 +9,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What several nodes with one group may and may not do to each other's journals and leases.</summary>
+/// <summary>Tests journal fencing and leases between several nodes that share a Raft group.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class RaftJournalTests
 {
@@ -32,7 +32,7 @@ public sealed class RaftJournalTests
         Assert.Equal(2, await before.Recover());
     }
 
-    /// <summary>The lease of a shard fences the ids of that shard, whatever node sessions say.</summary>
+    /// <summary>A shard's lease fences the persistence ids of that shard, regardless of node sessions.</summary>
     [Fact]
     public async Task Without_the_lease_of_its_shard_a_node_neither_recovers_nor_writes()
     {
@@ -98,8 +98,7 @@ public sealed class RaftJournalTests
     }
 
     /// <summary>
-    /// A shard that gave up asking is perhaps started elsewhere: a grant that comes too late must not keep it from
-    /// there.
+    /// A shard whose lease request timed out may start on another node, which a late grant must not prevent.
     /// </summary>
     [Fact]
     public async Task A_lease_that_is_granted_to_nobody_any_more_is_given_back()
@@ -126,7 +125,7 @@ public sealed class RaftJournalTests
         await Eventually.Is(() => mine.Acquire(), got => !got, "it is the other's");
     }
 
-    /// <summary>A shard that stops blocks its thread until the answer.</summary>
+    /// <summary>A stopping shard blocks its thread until the release completes.</summary>
     [Fact]
     public async Task Whoever_gives_a_lease_back_does_not_wait_for_the_group()
     {
@@ -139,7 +138,7 @@ public sealed class RaftJournalTests
     }
 
     /// <summary>
-    /// Log time goes on where the leader before stopped, so a change of leaders costs nobody a lease.
+    /// Log time continues from where the previous leader stopped, so a leader change expires no lease.
     /// </summary>
     [Fact]
     public async Task Sessions_and_leases_outlast_their_leaders()
@@ -160,9 +159,7 @@ public sealed class RaftJournalTests
         }
     }
 
-    /// <summary>
-    /// Nobody can say whether the session is over: until that is known, the lease is ignored.
-    /// </summary>
+    /// <summary>The session may or may not have expired, so the lease is treated as not held.</summary>
     [Fact]
     public async Task A_lease_is_not_believed_while_the_session_can_not_be_renewed()
     {
@@ -201,9 +198,7 @@ public sealed class RaftJournalTests
         await system.Terminate();
     }
 
-    /// <summary>
-    /// An append may be under way for as long as it likes: what counts is who holds the lease when it is applied.
-    /// </summary>
+    /// <summary>An append may be delayed indefinitely, so its fence is checked when it is applied.</summary>
     [Fact]
     public async Task An_append_of_the_old_holder_that_arrives_late_is_refused()
     {
@@ -219,9 +214,7 @@ public sealed class RaftJournalTests
         Assert.IsType<Done>(await next.Client.DoAsync(append with { Fence = nextFence }));
     }
 
-    /// <summary>
-    /// The journal's waiting is its own: the engine's other journals, and the actors that wait, go on.
-    /// </summary>
+    /// <summary>While the Raft journal waits, other Akka.Persistence journals and actors keep running.</summary>
     [Fact]
     public async Task A_group_without_a_leader_holds_up_nothing_else()
     {
@@ -245,8 +238,7 @@ public sealed class RaftJournalTests
     }
 
     /// <summary>
-    /// Another activation may have saved a snapshot and deleted what is before it, after this one has loaded the
-    /// snapshot before that.
+    /// After this activation loads a snapshot, another may save a newer one and delete the events before it.
     /// </summary>
     [Fact]
     public async Task A_recovery_that_would_miss_deleted_events_fails()
@@ -273,7 +265,7 @@ public sealed class RaftJournalTests
         Assert.IsType<WriteMessageSuccess>(await writer.Write(1, new string('x', 900_000)));
     }
 
-    /// <summary>Rows of indexes change with the event that means it, or not at all.</summary>
+    /// <summary>Index rows change atomically with the event that carries them.</summary>
     [Fact]
     public async Task What_an_event_says_of_indexes_is_stored_with_it()
     {
@@ -297,7 +289,7 @@ public sealed class RaftJournalTests
             [new IndexOp("names", Encoding.UTF8.GetBytes(name), IndexChange.Set, Encoding.UTF8.GetBytes("here"), 0)]
         );
 
-    /// <summary>What a persistent actor says to its journal.</summary>
+    /// <summary>Sends journal protocol messages as a persistent actor would.</summary>
     private sealed class Writer(ActorSystem system, string journal, string id)
     {
         private readonly Collector _ear = new(system);
@@ -338,7 +330,7 @@ public sealed class RaftJournalTests
                     ++_instance
                 )
             );
-            // journals differ in which of the two comes first
+            // Journals differ in the order of the two responses.
             object[] answers = [await _ear.Next<object>(), await _ear.Next<object>()];
             var answer = answers.Single(a => a is not (WriteMessagesSuccessful or WriteMessagesFailed));
             Assert.Equal(answer is WriteMessageFailure, answers.Any(a => a is WriteMessagesFailed));

@@ -6,7 +6,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Members as actors: their rules, logs on disk and remoting together.</summary>
+/// <summary>Tests Raft members as actors, with their rules, on-disk logs and remoting.</summary>
 [Collection(ClustersCollection.Name)]
 public class RaftNodeTests
 {
@@ -51,7 +51,7 @@ public class RaftNodeTests
         await using var group = await TestGroup.Start(3);
         var first = await group.Leader();
         var heir = (await group.Followers())[0];
-        // a leader serves as soon as one follower has answered: this one may hear of it a little later
+        // A leader serves once one follower has replied, so this follower may not have its id yet.
         var refused = await Eventually.Is(
             () => heir.Submit("a=1").Answer,
             a => a.Leader is not null,

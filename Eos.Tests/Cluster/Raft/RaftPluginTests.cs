@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The Raft journal does what a journal must.</summary>
+/// <summary>Runs the journal conformance tests on the Raft journal.</summary>
 public sealed class RaftJournalConformance : JournalConformance, IDisposable
 {
     private readonly RaftPlugins _raft = new();
@@ -14,7 +14,7 @@ public sealed class RaftJournalConformance : JournalConformance, IDisposable
     public void Dispose() => _raft.Dispose();
 }
 
-/// <summary>The Raft snapshot store does what a snapshot store must.</summary>
+/// <summary>Runs the snapshot store conformance tests on the Raft snapshot store.</summary>
 public sealed class RaftSnapshotStoreConformance : SnapshotStoreConformance, IDisposable
 {
     private readonly RaftPlugins _raft = new();

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Redis endpoints before a real group: what clients see of leaders, followers and members.</summary>
+/// <summary>Tests the Redis endpoints of a real Raft group: leader, followers and membership commands.</summary>
 [Collection(ClustersCollection.Name)]
 public class RespEndpointTests
 {

@@ -2,9 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>
-/// A member that lacks what the log does not have any more gets the state itself, and can lead with it.
-/// </summary>
+/// <summary>Checks that a member that needs trimmed log entries receives a snapshot, and can then lead.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class SnapshotTransferTests
 {

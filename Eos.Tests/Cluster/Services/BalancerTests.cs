@@ -3,11 +3,11 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Filesystems, groups and geotags become even, and their files stay what they are.</summary>
+/// <summary>Checks that filesystems, groups and geotags are balanced without changing their files.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instance)
 {
-    /// <summary>Two points of a disk.</summary>
+    /// <summary>The file size: 2% of a disk's capacity.</summary>
     private const int Size = (int)(SmallVolume.Capacity / 50);
 
     [Fact]

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Bytes that come with their open, as a mount sends them, meet a disk that fails.</summary>
+/// <summary>Tests disk failures for uploads whose data is sent with the open request, as a mount does.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class CarriedUploadTests(ServiceInstance instance) : ServiceTest(instance)
 {

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Disks go away, come back older or empty, and lose records; scanners find what nobody reads.</summary>
+/// <summary>Tests disks that go offline, return outdated or empty, or lose records, and the scanner.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
 {
@@ -19,7 +19,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         var refusal = Assert.Throws<Eos.Fst.DiskFault>(() => disk.Begin(new FileId(1), default, 0, ChecksumType.None));
         Assert.Equal(Errno.NoDevice, refusal.Why);
         await SaysAsync($"filesystem {fs} is broken: .* mounted", "health");
-        Directory.Delete(disk.Root); // it is empty
+        Directory.Delete(disk.Root); // throws unless it is empty
         Directory.Move(disk.Root + ".away", disk.Root);
 
         await SaysAsync(Healthy, "health");

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Retiring disks and groups is one command and a wait.</summary>
+/// <summary>Tests draining filesystems and groups.</summary>
 public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Theory]

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Copies between layouts, as CopyObject makes them.</summary>
+/// <summary>Tests server-side copies between layouts, as used by S3 CopyObject.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class FileJoinTests(ServiceInstance instance) : ServiceTest(instance)
 {

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Converter, inspector, and commands that wait for jobs.</summary>
+/// <summary>Tests the converter, the inspector, and the commands that wait for jobs.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(instance)
 {
@@ -48,7 +48,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         var running = await SaysAsync($"fxid={file.Id}", "ns tracker list --name convert -m");
         Assert.Empty(await MustAsync("ns tracker list --name drain -m"));
 
-        // a job that begins in the same second would look the same
+        // A job that restarts within the same second has the same output, so retry.
         await Eventually.Is(ClearAsync, now => now != running, "the job is given up");
         space.Filesystems.ForEach(fs => Instance.VolumeOf(fs).Writable.Set());
 

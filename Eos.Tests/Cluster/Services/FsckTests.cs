@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What fsck reports, and what it repairs.</summary>
+/// <summary>Tests what fsck reports and repairs.</summary>
 public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
@@ -119,7 +119,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         Assert.Equal(bytes[..3000], await File.ReadAllBytesAsync(paths[0]));
     }
 
-    /// <summary>Puts a copy of a file on the filesystem that has none.</summary>
+    /// <summary>Copies a replica to the filesystem that has none, without registering it.</summary>
     private static string CopyAside(TestSpace space, FileRecord file)
     {
         var from = space.OnDisk(file.Content.Locations[0], file);

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What `eos health` says of a running instance, and what waits while deletion is paused.</summary>
+/// <summary>Tests the output of <c>eos health</c>, and the services that wait while deletion is paused.</summary>
 public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>What the LRU service removes and converts, and what it leaves.</summary>
+/// <summary>Tests which files the LRU service removes, converts and keeps.</summary>
 public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
@@ -161,7 +161,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
             );
     }
 
-    /// <summary>Returns when a walk that began after the call has ended.</summary>
+    /// <summary>Waits until an LRU scan that began after this call has finished.</summary>
     private async Task AwaitWalkAsync()
     {
         for (var i = 0; i < 2; i++)

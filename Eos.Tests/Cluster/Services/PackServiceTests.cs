@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Services treat the items of packs as they do files.</summary>
+/// <summary>Checks that services treat pack items like ordinary replica files.</summary>
 public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Theory]
@@ -73,7 +73,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         var syncs = Syncs() - earlierSyncs;
         var entries = await Instance.CountJobCommitsAsync(space.Directory, start);
 
-        // File by file it takes 1.5 entries and 1.9 syncs. On a slow machine, fewer files share a batch.
+        // Unbatched, a file takes 1.5 entries and 1.9 syncs. On a slow machine, fewer files share a batch.
         var max = Math.Min(Files, (Files / 3) + (int)(20 * (SystemClock.Instance.Now - begun).TotalSeconds));
         Assert.InRange(entries, 1, max);
         Assert.InRange(syncs, 1, max);
@@ -94,7 +94,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         await SetAsync("convert config set status=", "on", "off");
         await SetAsync("convert config set max-thread-pool-size=", "1", "100");
 
-        // the large file holds the converter up until all are queued
+        // The large file blocks the converter until all small files are queued.
         var volumes = space.Filesystems.ConvertAll(Instance.VolumeOf);
         volumes.ForEach(volume => volume.Writable.Reset());
         await ConvertAsync("large");
@@ -112,7 +112,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         var syncs = Syncs() - earlierSyncs;
         var entries = await Instance.CountJobCommitsAsync(space.Directory, start);
 
-        // Without waiting for each other, 0.7 to 0.9 of the copies take a sync; with it, 0.3.
+        // Unbatched, a copy takes 0.7 to 0.9 syncs; batched, 0.3.
         Assert.InRange(syncs, 1, Files * copies / 2);
         Assert.InRange(entries, 1, 2 * Files);
 

@@ -2,7 +2,9 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The redundancy in `eos health` counts all files of an instance, so no other test shares this one.</summary>
+/// <summary>
+/// Tests the redundancy in <c>eos health</c>. It covers all files, so the test needs its own instance.
+/// </summary>
 public sealed class RedundancyHealthTests(ServiceInstance instance)
     : ServiceTest(instance),
         IClassFixture<ServiceInstance>

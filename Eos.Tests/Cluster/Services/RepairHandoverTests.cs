@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>The master moves in the middle of a repair.</summary>
+/// <summary>Tests a change of master during a repair.</summary>
 public sealed class RepairHandoverTests(RepairHandoverTests.WithoutReview instance)
     : ServiceTest(instance),
         IClassFixture<RepairHandoverTests.WithoutReview>
@@ -34,7 +34,10 @@ public sealed class RepairHandoverTests(RepairHandoverTests.WithoutReview instan
         );
     }
 
-    /// <summary>The files of a review count as queued too, and it waits behind the blocked jobs.</summary>
+    /// <summary>
+    /// An instance without periodic reviews, whose files would queue behind the blocked jobs and change the queue
+    /// count.
+    /// </summary>
     public sealed class WithoutReview : ServiceInstance
     {
         protected override string ReviewInterval => "24h";

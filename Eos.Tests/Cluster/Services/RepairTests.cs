@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Files get their copies back without a command, and the instance says what is wrong meanwhile.</summary>
+/// <summary>Checks that missing copies are restored automatically, and reported until then.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance)
 {
@@ -51,7 +51,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
             "it is rebuilt"
         );
 
-        // The meters count what a filesystem gives to others, and the fourth stripe is the reader's own.
+        // The meters count only bytes sent to other filesystems, and the fourth stripe is read locally.
         Assert.Equal(3 * stripe, file.Content.Locations.Sum(fs => Instance.MeterOf(fs).BytesRead));
         Assert.Equal(missing * stripe, targets.Sum(fs => Instance.MeterOf(fs).BytesWritten));
         await space.WholeAsync(dead);
@@ -113,7 +113,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         var paths = file.Content.Locations.Select(fs => space.OnDisk(fs, file)).ToList();
         var intact = paths.ConvertAll(File.ReadAllBytes);
 
-        // In each damaged block, only as many copies are intact as it takes to read it.
+        // Each damaged block keeps only the minimum number of intact copies needed to read it.
         foreach (var (i, fs) in file.Content.Locations.Index())
             space.Damage(fs, file, at: 100 + (i / (nodes.Length - file.Content.Layout.Needed) * 300_000));
         await MustAsync($"file verify {space.PathOf("f")}");
@@ -211,7 +211,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         var file = await space.PutAsync("f");
         var third = space.Filesystems.Except(file.Content.Locations).Single();
         await MustAsync($"file replicate {space.PathOf("f")} {file.Content.Locations[0]} {third}");
-        await MustAsync($"fs config {third} configstatus=ro"); // the one to drop, were all good
+        await MustAsync($"fs config {third} configstatus=ro"); // would be dropped if all were intact
         space.Damage(file.Content.Locations[1], file);
         await SaysAsync("surplus", "health files");
 

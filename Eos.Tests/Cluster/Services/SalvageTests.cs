@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>`ns salvage`, where disks and namespace are of different times.</summary>
+/// <summary>Tests <c>ns salvage</c> when the disks and the namespace date from different points in time.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instance)
 {
@@ -113,7 +113,9 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         }
     }
 
-    /// <summary>The state and the id of each file of the space that differs.</summary>
+    /// <summary>
+    /// Runs <c>ns salvage</c> and returns the state and id of each file that it reports in the space.
+    /// </summary>
     private async Task<string[]> SalvageAsync(TestSpace space, string options = "", int expected = 0)
     {
         var outcome = await Instance.RunAsync($"ns salvage{options}");

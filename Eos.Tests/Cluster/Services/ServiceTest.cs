@@ -3,17 +3,20 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Tests of services that share one instance. Those that count jobs or findings have their own.</summary>
+/// <summary>The service tests that share one instance. Tests that count jobs or findings use their own.</summary>
 [CollectionDefinition(Name)]
 public sealed class ServicesCollection : ICollectionFixture<ServiceInstance>
 {
     public const string Name = "services";
 }
 
-/// <summary>A test with spaces of its own, which leaves the instance healthy and configured as it was.</summary>
+/// <summary>
+/// Base class for service tests. Each test has its own spaces, and leaves the instance healthy and its configuration
+/// unchanged.
+/// </summary>
 public abstract class ServiceTest(ServiceInstance instance) : IAsyncLifetime
 {
-    /// <summary>All that `eos health` says when nothing is wrong.</summary>
+    /// <summary>Matches the complete output of <c>eos health</c> for a healthy instance.</summary>
     protected const string Healthy = "^health: OK\nredundancy: .* may fail\n$";
 
     private readonly List<TestSpace> _spaces = [];
@@ -31,7 +34,7 @@ public abstract class ServiceTest(ServiceInstance instance) : IAsyncLifetime
             await space.ClearAsync();
     }
 
-    /// <summary>Each copy is a file of its own, which a test can damage or move.</summary>
+    /// <summary>Creates a space without packs, so that each copy is a file that a test can damage or move.</summary>
     private protected Task<TestSpace> NewSpaceAsync(string layout, params int[] nodes) =>
         AddAsync(layout, false, nodes);
 
@@ -44,7 +47,9 @@ public abstract class ServiceTest(ServiceInstance instance) : IAsyncLifetime
         return _spaces[^1];
     }
 
-    /// <summary>Runs a command that ends with a value, and the same with the other value after the test.</summary>
+    /// <summary>
+    /// Runs <c>command</c> with <c>value</c> appended, and with <c>afterwards</c> appended when the test ends.
+    /// </summary>
     protected Task SetAsync(string command, string value, string afterwards)
     {
         _undo.Push(command + afterwards);

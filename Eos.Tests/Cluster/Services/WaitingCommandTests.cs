@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Commands that order work wait for its result, or name the job.</summary>
+/// <summary>Checks that commands that start work wait for its result or print the job's name.</summary>
 [Collection(ServicesCollection.Name)]
 public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(instance)
 {

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The console's pages for users, teams and buckets, and its tools for several files.</summary>
+/// <summary>Tests the console's pages for users, teams and buckets, and its multi-file operations.</summary>
 [Collection(ConsoleCollection.Name)]
 public sealed class ConsoleAccountTests(ConsoleInstance eos)
 {

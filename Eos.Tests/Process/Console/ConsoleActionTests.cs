@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What root does by the routes of the console is seen in its lists.</summary>
+/// <summary>Checks that actions that root performs through the console's routes appear in its lists.</summary>
 [Collection(ConsoleCollection.Name)]
 public sealed class ConsoleActionTests(ConsoleInstance eos) : IAsyncLifetime
 {

@@ -4,7 +4,7 @@ using PuppeteerSharp;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The console in Chromium, as administrators and users work with it.</summary>
+/// <summary>Tests the console in Chromium, as administrators and users work with it.</summary>
 [Collection(ConsoleCollection.Name)]
 public sealed class ConsoleBrowserTests(ConsoleInstance eos)
 {

@@ -14,10 +14,12 @@ public sealed class ConsoleCollection : ICollectionFixture<ConsoleInstance>
     public const string Name = "console";
 }
 
-/// <summary>Three nodes, a collector for their traces, and one browser. Tests leave the instance healthy.</summary>
+/// <summary>
+/// Three nodes, a collector for their traces, and one browser. Tests must leave the instance healthy.
+/// </summary>
 public sealed class ConsoleInstance : IAsyncLifetime
 {
-    /// <summary>A user of every Debian, with a group of that name.</summary>
+    /// <summary>A user that exists on every Debian system, with a group of the same name.</summary>
     public const string User = "games";
 
     private readonly Lazy<Task<IBrowser>> _browser = new(Chromium.StartAsync);
@@ -25,7 +27,7 @@ public sealed class ConsoleInstance : IAsyncLifetime
 
     internal EosNodes Nodes { get; private set; } = null!;
 
-    /// <summary>The bodies that the nodes have sent by OTLP.</summary>
+    /// <summary>The OTLP request bodies that the nodes have sent.</summary>
     internal ConcurrentQueue<byte[]> Traces { get; } = new();
 
     public async Task InitializeAsync()
@@ -57,7 +59,7 @@ public sealed class ConsoleInstance : IAsyncLifetime
 
     internal string Origin(int node = 0) => $"http://{Nodes[node].Status.Http}";
 
-    /// <summary>What a command of root prints, which must succeed.</summary>
+    /// <summary>Runs a command as root, asserts that it succeeds, and returns its output.</summary>
     internal async Task<string> EosAsync(params string[] args)
     {
         var outcome = await Nodes[0].CliAsync(args);
@@ -81,7 +83,7 @@ public sealed class ConsoleInstance : IAsyncLifetime
 
     internal async Task<BrowserTab> OpenAsync(string url) => await BrowserTab.OpenAsync(await _browser.Value, url);
 
-    /// <summary>A browser that has followed a link of `eos console`.</summary>
+    /// <summary>Opens a browser tab and logs in with a link from <c>eos console</c>.</summary>
     internal async Task<BrowserTab> LogInAsync(string user = "root", string? origin = null)
     {
         var tab = await OpenAsync(await LinkAsync(user, origin));
@@ -89,7 +91,7 @@ public sealed class ConsoleInstance : IAsyncLifetime
         return tab;
     }
 
-    /// <summary>A program that has done the same.</summary>
+    /// <summary>Creates an API client and logs in with a link from <c>eos console</c>.</summary>
     internal async Task<ConsoleClient> ClientAsync(string user = "root")
     {
         var client = new ConsoleClient(Origin());
@@ -106,7 +108,7 @@ internal sealed record ConsoleAnswer(HttpStatusCode Status, JsonNode Body)
     public override string ToString() => $"{(int)Status} {Body.ToJsonString()}";
 }
 
-/// <summary>Calls the routes of a console, and keeps its cookie.</summary>
+/// <summary>Calls the console's routes and keeps the session cookie.</summary>
 internal sealed class ConsoleClient(string origin, SocketsHttpHandler handler) : IDisposable
 {
     public ConsoleClient(string origin)

@@ -7,11 +7,13 @@ using Microsoft.OpenApi;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The JSON routes of the console, as programs call them.</summary>
+/// <summary>Tests the console's JSON routes as an API client.</summary>
 [Collection(ConsoleCollection.Name)]
 public sealed class ConsoleRouteTests(ConsoleInstance eos)
 {
-    /// <summary>All other routes are for administrators, so a new one is tried below until it is named here.</summary>
+    /// <summary>
+    /// The routes open to all users. Any route not listed, including a new one, is tested as admin-only.
+    /// </summary>
     private static readonly string[] OfEverybody =
     [
         "session",

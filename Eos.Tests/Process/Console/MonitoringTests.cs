@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Metrics, traces, `io history` and `top` of real nodes.</summary>
+/// <summary>Tests metrics, traces, <c>io history</c> and <c>top</c> on real nodes.</summary>
 [Collection(ConsoleCollection.Name)]
 public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
 {
@@ -15,7 +15,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Lines of that file are added, never removed: dashboards and alerts use them.</summary>
+    /// <summary>Never remove a line from released-metrics.txt: dashboards and alerts use these metrics.</summary>
     [Fact]
     public async Task Every_metric_that_a_release_had_keeps_its_name_and_type()
     {
@@ -51,7 +51,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
         var text =
             string.Join('\n', queries.Select(query => query!["expr"]))
             + await File.ReadAllTextAsync(RepositoryFile.Path("deploy/alerts.yml"));
-        // these nodes have no certificate
+        // The certificate metric is excluded, because these nodes have no certificate.
         var used = Regex
             .Matches(text, @"\b(eos|process)_\w+")
             .Select(name => name.Value)
@@ -91,7 +91,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
         var data = (await _http.SendAsync(request)).Headers.Location;
         (await _http.PutAsync(data, new ByteArrayContent(new byte[size]))).EnsureSuccessStatusCode();
 
-        // in OTLP a span begins with its trace
+        // In OTLP, each span begins with its trace id.
         var mark = Encoding.Latin1.GetString(Convert.FromHexString(trace));
         string[] wanted = ["mgm PUT", "gateway", "fst PUT", second, "disk write", "disk write", "disk sync"];
         await Eventually.Is(

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// Real nodes with the role qdb under a nemesis; `./eos chaos` is the same for as long as wanted.
+/// Tests real qdb nodes under random fault injection. <c>./eos chaos</c> does the same for any duration.
 /// </summary>
 [Collection(AloneCollection.Name)]
 public class ChaosTests(ITestOutputHelper output)
@@ -19,7 +19,9 @@ public class ChaosTests(ITestOutputHelper output)
             Assert.True(result.Acknowledged > 1000, $"only {result.Acknowledged} operations were acknowledged");
         });
 
-    /// <summary>It stands still longer than any lease lasts. `./eos chaos --pause` stops another node too.</summary>
+    /// <summary>
+    /// The leader is paused for longer than any lease lasts. <c>./eos chaos --pause</c> also pauses a second node.
+    /// </summary>
     [Fact]
     public async Task A_leader_that_was_stopped_serves_again_within_half_a_minute() =>
         Assert.True(await new LongPause(output.WriteLine).RunAsync(TimeSpan.FromSeconds(15), victims: 1));

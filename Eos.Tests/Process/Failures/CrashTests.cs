@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node is killed again and again while files are stored in it.</summary>
+/// <summary>Kills a node repeatedly while clients store files on it.</summary>
 public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Rounds = 6,
@@ -73,7 +73,9 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
         );
     }
 
-    /// <summary>Several clients store files; after so many acknowledgements the node is killed under them.</summary>
+    /// <summary>
+    /// Stores files from several clients, and kills the node after <c>acknowledgements</c> uploads succeed.
+    /// </summary>
     private async Task StoreUntilKilled(int acknowledgements)
     {
         var node = _node.Status.Http;
@@ -108,7 +110,7 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
                         }
                         catch (Exception e) when (e is HttpRequestException or IOException)
                         {
-                            // it was killed under this upload: nobody knows
+                            // The node was killed during this upload, so its outcome is unknown.
                             enough.TrySetResult();
                             return;
                         }
@@ -123,7 +125,7 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
         await Task.WhenAll([.. clients, changer]).WaitAsync(TimeSpan.FromSeconds(60));
     }
 
-    /// <summary>Both ends of one file are changed together, to the same number.</summary>
+    /// <summary>Repeatedly writes the same counter value to both ends of a file in one update.</summary>
     private async Task ChangeUntilKilledAsync(string node)
     {
         try
@@ -138,7 +140,7 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            // it was killed under this change: nobody knows whether it counts
+            // The node was killed during this update, so its outcome is unknown.
         }
     }
 
@@ -150,7 +152,7 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.InRange(BitConverter.ToInt32(bytes), _lastChange, _changes);
     }
 
-    /// <summary>Every acknowledged file is there, and whatever is there is whole.</summary>
+    /// <summary>Checks that every acknowledged file is listed and that every listed file is complete.</summary>
     private void Compare(IReadOnlyList<ListedFile> listed)
     {
         var byName = listed.ToDictionary(f => f.Name);

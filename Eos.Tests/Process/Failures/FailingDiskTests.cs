@@ -4,8 +4,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// The disk does not store what it was given: nothing that rests on it is acknowledged, and what may not be whole is
-/// removed.
+/// Checks that when a sync fails, nothing that depends on it is acknowledged and incomplete files are removed.
 /// </summary>
 public sealed class FailingDiskTests : IAsyncLifetime
 {

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Nodes whose disks take bytes and then fail to sync them.</summary>
+/// <summary>Tests nodes whose disks accept writes but fail to sync them.</summary>
 public sealed class FailingSyncTests
 {
     private const string Folder = "/eos/dev";

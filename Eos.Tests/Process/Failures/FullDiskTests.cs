@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node whose disks fill up: the one with bytes, the one with the group's files.</summary>
+/// <summary>Tests a node whose data disk or metadata disk fills up.</summary>
 public sealed class FullDiskTests
 {
     private const string Names = "/eos/dev/names";
@@ -162,7 +162,7 @@ public sealed class FullDiskTests
         )
             await Eventually.Is(() => line.RunAsync(args), said => said.Code == 0, string.Join(' ', args));
         var filler = mount.Fill();
-        // asked while the writes go on: the node begins again when it could not renew its session for long
+        // Poll concurrently with the writes, because the node restarts if it cannot renew its session for long.
         var said = Task.WhenAll(
             Eventually.Is(
                 () => InfoAsync(node),
@@ -178,7 +178,7 @@ public sealed class FullDiskTests
         HttpAnswer refused;
         var tries = 0;
         do refused = await Store($"while{tries}");
-        // what the files had reserved is used up first
+        // The files' preallocated space is used up first.
         while (refused.Status == HttpStatusCode.Created && ++tries < 2000);
         Assert.True((int)refused.Status >= 500, $"{refused}\n{node.Log}");
         Assert.NotEqual("", refused.Text);
@@ -188,7 +188,7 @@ public sealed class FullDiskTests
             ["file", "rename", $"{Names}/moved", $"{Names}/new"],
             ["rm", $"{Names}/removed"],
         ];
-        // a little space may have been left for one of them
+        // There may still be enough space for one of the changes.
         foreach (var told in await Task.WhenAll(changes.Select(args => line.RunAsync(args))))
             Assert.True(
                 (Errno)told.Code is Errno.None or Errno.NoSpace or Errno.InputOutput or Errno.NoNetwork,
@@ -210,7 +210,7 @@ public sealed class FullDiskTests
             health => health.StartsWith("200 up ", StringComparison.Ordinal),
             "/health is content"
         );
-        // what nobody was told may have happened: then doing it again says so
+        // An unacknowledged change may have been applied; its retry then fails with EEXIST or ENOENT.
         for (var i = 0; i < changes.Length; i++)
         {
             var args = changes[i];

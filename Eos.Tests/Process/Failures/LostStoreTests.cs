@@ -8,10 +8,10 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Nodes find their disks whole, and their metadata lost, rolled back or replaced.</summary>
+/// <summary>Tests nodes whose disks are intact but whose metadata was lost, rolled back or replaced.</summary>
 public sealed class LostStoreTests : IDisposable
 {
-    /// <summary>Sizes of items of packs, and of ordinary replicas.</summary>
+    /// <summary>File sizes in bytes that cover both pack items and ordinary replicas.</summary>
     private static readonly int[] Sizes = [0, 1000, 200_000];
 
     private readonly HttpFiles _http = new();
@@ -51,7 +51,7 @@ public sealed class LostStoreTests : IDisposable
     public async Task A_backup_on_a_disk_that_is_retired_is_made_again_on_another()
     {
         await using var node = await EosProcess.StartedAsync();
-        for (var i = 0; i < 4; i++) // each doubles the time until the next scheduled one
+        for (var i = 0; i < 4; i++) // Each backup doubles the delay until the next scheduled backup.
             (await node.CliAsync("backup")).MustBe(Errno.None, DiskOf(node));
         var disk = Directory.CreateDirectory(node.Scratch("second")).FullName;
         (await node.CliAsync("fs", "add", node.Name, disk)).MustBe(Errno.None, "");
@@ -124,7 +124,7 @@ public sealed class LostStoreTests : IDisposable
         await Eventually.Is(() => Task.FromResult(node.Log), log => log.Contains(text), text);
     }
 
-    /// <summary>Gives the secrets as a backup in a folder has them.</summary>
+    /// <summary>Creates secrets and returns their values as stored in a <c>backup --folder</c> backup.</summary>
     private static async Task<string[]> MakeSecretsAsync(EosProcess node)
     {
         string[] commands =

@@ -24,15 +24,15 @@ public sealed class MemberRepairTests
         Assert.Equal(0, (await nodes.CliAsync("attr", "set", $"sys.acl={Rule}", Directory)).Code);
         await LeadsWithTheRuleAsync(0);
 
-        // The leader's state is damaged while it runs. Its log is trimmed, so it needs a snapshot.
+        // Damage the running leader's state. Its log is trimmed, so it needs a snapshot.
         var state = Path.Combine(nodes[0].Data, "qdb/main/state.db");
         await Eventually.True(() => FileDamage.FlipText(state, Rule) > 0, "the rule is in the file");
-        Assert.NotEqual(0, FileDamage.FlipText(state, "eos/main")); // A newer page may replace that of the rule.
+        Assert.NotEqual(0, FileDamage.FlipText(state, "eos/main")); // A newer page may replace the page with the rule.
         await Eventually.True(() => File.Exists(state + ".damaged"), "the damage is found");
         await LeadsWithTheRuleAsync(0);
         Assert.Contains("rebuilds its state", nodes[0].LastLines(1000), StringComparison.Ordinal);
 
-        // The log of a follower is damaged while it is stopped.
+        // Damage the log of a stopped follower.
         await nodes[1].StopAsync();
         var log = Path.Combine(nodes[1].Data, "qdb/main/log.db");
         FileDamage.FlipBit(log, 0);

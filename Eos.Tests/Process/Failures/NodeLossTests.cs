@@ -3,12 +3,12 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Clients by HTTP while one of three nodes goes: by a kill, or in good order.</summary>
+/// <summary>Tests HTTP clients while one of three nodes is killed or shuts down gracefully.</summary>
 public sealed class NodeLossTests
 {
     private const int Files = 12;
 
-    /// <summary>On a busy machine directories may take long to answer elsewhere: requests wait for them.</summary>
+    /// <summary>Starts three nodes with a long request timeout, since failover is slow on a busy machine.</summary>
     private static Task<EosNodes> StartedAsync() =>
         EosNodes.StartedAsync(3, "--set", "eos.http.gateway-timeout=2m", "--set", "eos.fst.report-interval=5s");
 
@@ -47,7 +47,7 @@ public sealed class NodeLossTests
         await stop.CancelAsync();
         await Task.WhenAll(writers);
 
-        // a writer that has failed says why
+        // Also awaits the writers, so that a failed writer reports its error.
         async Task AllWriteAsync(string what)
         {
             var before = stored.ToArray();

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node of three is stopped for longer than its session lasts, and wakes.</summary>
+/// <summary>Tests one of three nodes that is paused until its session expires and then resumed.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class PausedNodeTests : IAsyncLifetime
 {
@@ -41,8 +41,8 @@ public sealed class PausedNodeTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// Its directories live elsewhere by then, and have changed. Questions to it, also those that waited while it
-    /// slept, are answered with the change or not at all.
+    /// The paused node's directories move to other nodes and change. Requests to the node, including those queued
+    /// during the pause, must return the change or fail.
     /// </summary>
     [Fact]
     public async Task A_node_that_wakes_answers_nothing_stale_and_serves_again_by_itself()
@@ -106,7 +106,7 @@ public sealed class PausedNodeTests : IAsyncLifetime
         }
     }
 
-    /// <summary>From each directory into the next one, which most likely lives on another node.</summary>
+    /// <summary>The moves from each directory into the next, which is probably hosted on another node.</summary>
     private static IEnumerable<(string From, string To)> Files =>
         Enumerable
             .Range(0, Directories * FilesEach)
@@ -116,11 +116,11 @@ public sealed class PausedNodeTests : IAsyncLifetime
     {
         var said = await line.RunAsync(["stat", path]);
         return said.Code == 0
-            // `eos stat` says so of what is not there
+            // `eos stat` exits with EFAULT if the path does not exist.
             || (said.Code == (int)Errno.Fault ? false : throw new InvalidOperationException($"{said}"));
     }
 
-    /// <summary>Until it is done, or was done by a try before.</summary>
+    /// <summary>Creates a directory, retrying until it is created or already exists.</summary>
     private Task MakeAsync(EosProcess node, string name) =>
         Eventually.Is(
             async () =>
@@ -145,7 +145,7 @@ public sealed class PausedNodeTests : IAsyncLifetime
         }
         catch (HttpRequestException e)
         {
-            return (HttpStatusCode.ServiceUnavailable, e.Message); // it is restarting
+            return (HttpStatusCode.ServiceUnavailable, e.Message); // The node is restarting.
         }
     }
 

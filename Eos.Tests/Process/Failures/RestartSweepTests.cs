@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Which starts of a real node are followed by a sweep.</summary>
+/// <summary>Tests when a real node sweeps its disk at startup.</summary>
 public sealed class RestartSweepTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using Eos.Tests.Support.Chaos;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Real nodes with the role qdb: what is left of a group becomes a new group, which grows.</summary>
+/// <summary>Tests restoring a new Raft group from the remains of an old one, and adding members to it.</summary>
 public sealed class RestoreTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -52,7 +52,7 @@ public sealed class RestoreTests : IDisposable
 
         await using var third = Node(2, "eos-2", Place(1));
         Directory.CreateDirectory(third.Folder);
-        // nodes of one instance have one key
+        // All nodes of an instance share one key.
         File.Copy(Path.Combine(second.Folder, "keytab"), Path.Combine(third.Folder, "keytab"));
         third.Start();
         Assert.Equal("+OK", await second.AskAsync($"raft-add-observer {Place(2)}", Timeout));
@@ -69,7 +69,7 @@ public sealed class RestoreTests : IDisposable
         );
     }
 
-    /// <summary>Two of three folders are lost, and the third one's state lags behind its log.</summary>
+    /// <summary>Two of the three data directories are lost, and the survivor's state lags behind its log.</summary>
     [Fact]
     public async Task One_survivor_of_three_founds_a_group_with_all_that_was_acknowledged()
     {
@@ -84,7 +84,7 @@ public sealed class RestoreTests : IDisposable
             await group.StartAsync();
             for (var i = 0; i < 50; i++)
             {
-                var command = $"set k{i} v{i}"; // to whoever leads now
+                var command = $"set k{i} v{i}"; // Sent to the current leader.
                 await Eventually.Is(
                     async () =>
                         await group.LeaderAsync() is >= 0 and var leader

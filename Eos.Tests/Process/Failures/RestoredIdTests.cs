@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>An instance of `./eos up` that is restored from a checkpoint.</summary>
+/// <summary>Tests restoring an <c>./eos up</c> instance from a checkpoint.</summary>
 public sealed class RestoredIdTests
 {
     [Fact]

@@ -6,8 +6,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// A real node whose every port is sent nonsense, halves and lengths of a gigabyte, by peers that do not read their
-/// answers: it goes on serving all others.
+/// Tests that a real node keeps serving while other peers send garbage, partial messages and gigabyte lengths to every
+/// port and never read the responses.
 /// </summary>
 public class RoughPeersTests
 {
@@ -67,7 +67,7 @@ public class RoughPeersTests
                     ["\x40\0\0\0", "\0\0\0\x40", "\0\0\x10\0half", "\0\x10\0\0half", "\x16\x03\x01\x02\0\x01\0\x01\xfc"]
             )
                 rough.Add(await SayAsync(remoting, text));
-            // who asks for much and reads nothing
+            // These peers request a lot of data and never read it.
             rough.Add(await SayAsync(redis, string.Concat(Enumerable.Repeat("GET large\r\n", 1000))));
             for (var i = 0; i < 4; i++)
                 rough.Add(
@@ -88,7 +88,7 @@ public class RoughPeersTests
         await ServesAsync(node, http, redis, "afterwards");
     }
 
-    /// <summary>Each port still does its work for who asks properly.</summary>
+    /// <summary>Asserts that every port still serves well-behaved clients.</summary>
     private static async Task ServesAsync(EosProcess node, HttpFiles http, int redis, string name)
     {
         using var client = await RespClient.ConnectAsync(redis);
@@ -105,7 +105,7 @@ public class RoughPeersTests
 
     private static Task<Socket> SayAsync(int port, string text) => SayAsync(port, Encoding.Latin1.GetBytes(text));
 
-    /// <summary>Says it and keeps the connection; that the node has had enough of it in the middle is well.</summary>
+    /// <summary>Sends the bytes and returns the open connection. The node may close it during the send.</summary>
     private static async Task<Socket> SayAsync(int port, byte[] bytes)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
@@ -120,7 +120,7 @@ public class RoughPeersTests
         }
         catch (SocketException)
         {
-            // refused halfway
+            // The node closed the connection partway through, which is allowed.
         }
         return socket;
     }

@@ -5,13 +5,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>
-/// Real nodes over slow links. What they may take is many times what they need, and the quickest of five tries counts.
-/// </summary>
+/// <summary>Tests real nodes over slow links. Time limits are generous and apply to the fastest of five runs.</summary>
 public class SlowLinksTests(ITestOutputHelper output)
 {
     /// <summary>
-    /// 50 ms each way with jitter, and stalls: the relaxed preset elects once, and writes share their round trips.
+    /// Links have 50 ms of latency each way, jitter and stalls. The relaxed preset must hold only one election, and
+    /// writes must share round trips.
     /// </summary>
     [Fact]
     public async Task Nodes_far_apart_elect_once_and_write_in_few_round_trips()
@@ -40,13 +39,13 @@ public class SlowLinksTests(ITestOutputHelper output)
         output.WriteLine(
             $"1000 writes at a time: {string.Join(", ", took.Select(t => $"{t.TotalMilliseconds:0} ms"))}"
         );
-        // a round trip takes 100 to 120 ms
+        // A round trip takes 100 to 120 ms.
         Assert.True(
             took.Min() < TimeSpan.FromSeconds(3),
             $"the quickest of five times 1000 writes took {took.Min()}, one after the other 100 s"
         );
 
-        // each direction stalls in turn, for longer than heartbeats take and shorter than a leader's timeout
+        // Stall each direction in turn, for longer than the heartbeat interval but less than the election timeout.
         foreach (var link in group.Links.All)
         {
             link.Cut();
@@ -61,8 +60,8 @@ public class SlowLinksTests(ITestOutputHelper output)
     }
 
     /// <summary>
-    /// Through a node where the directory does not live. OperationTests count the rounds: three on the way and four
-    /// pages; one for each entry would take 100 s.
+    /// Lists through a node that does not host the directory. OperationTests counts the round trips: three for the path
+    /// and four for the pages. One per entry would take 100 s.
     /// </summary>
     [Fact]
     public async Task A_listing_of_a_thousand_entries_takes_few_round_trips_over_slow_links()
@@ -108,7 +107,7 @@ public class SlowLinksTests(ITestOutputHelper output)
         output.WriteLine($"{entries} entries: {string.Join(", ", took.Select(t => $"{t.TotalMilliseconds:0} ms"))}");
         Assert.True(took.Min() < 50 * 2 * (delay + jitter), $"the quickest of five listings took {took.Min()}");
 
-        // the way to the directory stalls in the middle
+        // Stall the link to the directory's node during a listing.
         nodes.Links[reader, home].Cut();
         var stalled = ListAsync();
         using (var stall = new PeriodicTimer(TimeSpan.FromSeconds(1.5)))

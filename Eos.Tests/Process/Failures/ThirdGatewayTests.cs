@@ -3,13 +3,13 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A real node with disks only can't reach the one of three gateways that it is not linked to.</summary>
+/// <summary>Tests a real disk-only node that cannot reach the one gateway of three to which it has no uplink.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class ThirdGatewayTests
 {
     private const int DiskNode = 3;
 
-    /// <summary>So many that some live on each gateway.</summary>
+    /// <summary>Enough directories that every gateway hosts some.</summary>
     private const int Directories = 24;
 
     [Fact]

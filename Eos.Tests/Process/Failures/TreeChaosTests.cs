@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// The namespace against its model while nodes are killed; `./eos chaos --trees` is the same for as long as wanted.
+/// Compares the namespace with a model while nodes are killed. <c>./eos chaos --trees</c> runs this for any duration.
 /// </summary>
 public sealed class TreeChaosTests(ITestOutputHelper output)
 {

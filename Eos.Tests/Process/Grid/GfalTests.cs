@@ -2,7 +2,6 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test that needs the programs of gfal2.</summary>
 public sealed class GfalFactAttribute : FactAttribute
 {
     public GfalFactAttribute() =>
@@ -12,7 +11,7 @@ public sealed class GfalFactAttribute : FactAttribute
         );
 }
 
-/// <summary>The programs of gfal2, on which FTS and Rucio are built, by `root://` against one node.</summary>
+/// <summary>Tests the gfal2 tools, which FTS and Rucio build on, against one node over <c>root://</c>.</summary>
 public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -56,7 +55,7 @@ public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 
     private string Local(string name) => $"file://{_folder.Of(name)}";
 
-    /// <summary>The programs take the first Python on the path, which need not be Debian's.</summary>
+    /// <summary>Runs a gfal2 tool with Debian's Python instead of the first Python on the path.</summary>
     private static Task<Outcome> TryAsync(string command, params string[] args) =>
         Child.RunAsync($"gfal-{command}", args, [("GFAL_PYTHONBIN", "/usr/bin/python3")]);
 

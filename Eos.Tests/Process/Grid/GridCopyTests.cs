@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Third-party copies by HTTP: between two instances, and with a plain web server.</summary>
+/// <summary>Tests HTTP third-party copies between two instances, and to and from a plain web server.</summary>
 [Collection(GridSites.Name)]
 public sealed class GridCopyTests(GridSites grid)
 {

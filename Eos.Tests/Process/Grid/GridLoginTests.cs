@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Each way of login by HTTPS and `root://`, with other people's programs.</summary>
+/// <summary>Tests each login method over HTTPS and <c>root://</c> with third-party clients.</summary>
 [Collection(GridSites.Name)]
 public sealed class GridLoginTests(GridSites grid)
 {

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Logins and transfers at the ports of WebDAV with TLS, of three nodes.</summary>
+/// <summary>Tests logins and transfers on the WebDAV TLS ports of three nodes.</summary>
 public sealed class GridNodesTests : IDisposable
 {
     private const string Home = "/eos/dev/games";
@@ -76,7 +76,7 @@ public sealed class GridNodesTests : IDisposable
         Assert.Equal("x", (await CurlAsync(node, "f", user)).Output);
     }
 
-    /// <summary>The upload has a replica at each node, so the one that is killed has a part in it.</summary>
+    /// <summary>Kills a node during an upload with a replica on every node, and checks that it is atomic.</summary>
     private async Task UploadIsWholeOrAbsentAsync(EosNodes nodes, string[] user)
     {
         await GridSites.SayAsync(nodes[0], $"chmod 777 {Home}");
@@ -93,7 +93,7 @@ public sealed class GridNodesTests : IDisposable
         }
         catch (HttpRequestException)
         {
-            // the port has refused it, and has closed the connection before the body's end
+            // The server rejected the upload and closed the connection before the body ended.
         }
 
         Assert.True(body.WasInterrupted);
@@ -119,7 +119,7 @@ public sealed class GridNodesTests : IDisposable
             ]
         );
 
-    /// <summary>Has something done after its first half. With `Expect`, the upload is open by then.</summary>
+    /// <summary>A body that runs a callback halfway through. With <c>Expect</c>, the upload is open by then.</summary>
     private sealed class InterruptedBody(byte[] bytes, Func<Task> meanwhile) : HttpContent
     {
         public bool WasInterrupted { get; private set; }

@@ -4,8 +4,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// Two instances of one node, set up for the grid as the manual says, with an issuer, a realm and a web server. The
-/// far one redirects nothing.
+/// A fixture with two single-node instances set up as in the grid manual, a token issuer, a Kerberos realm and a web
+/// server. The <c>Far</c> instance does not redirect.
 /// </summary>
 public sealed class GridSites : IAsyncLifetime
 {
@@ -66,7 +66,7 @@ public sealed class GridSites : IAsyncLifetime
         Files.Dispose();
     }
 
-    /// <summary>The examples below a heading of the manual's page, with the address of this issuer.</summary>
+    /// <summary>Returns the examples under a heading of the grid manual, using the mock issuer's address.</summary>
     internal IEnumerable<string> ExamplesOf(string heading) =>
         File.ReadLines(RepositoryFile.Path("docs/reference/grid.md"))
             .SkipWhile(line => line.TrimStart('#', ' ') != heading)
@@ -76,7 +76,7 @@ public sealed class GridSites : IAsyncLifetime
             .Select(line => line.Trim().Replace("https://iam.example.org", Issuer.Url));
 
     /// <summary>
-    /// Runs lines of bash in a folder of their own, as the user with the proxy. `status` and `has` test what curl gets.
+    /// Runs bash in a new directory with the user's proxy. <c>status</c> and <c>has</c> check curl's response.
     /// </summary>
     internal async Task<string> RunAsync(string script, params (string, string?)[] more)
     {

@@ -2,10 +2,10 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What `./eos` asks of `dotnet`, which a script plays here.</summary>
+/// <summary>Tests how <c>./eos</c> invokes <c>dotnet</c>, using a fake <c>dotnet</c> script.</summary>
 public sealed class BuildScriptTests : IDisposable
 {
-    /// <summary>Logs each build. Its one test has the outcome that the file `outcome` gives.</summary>
+    /// <summary>A fake dotnet that logs each build. Its one test's result comes from the file <c>outcome</c>.</summary>
     private const string Dotnet = """
         cd "$(dirname "$0")/.."
         case $1 in
@@ -66,7 +66,7 @@ public sealed class BuildScriptTests : IDisposable
     [Fact]
     public async Task Without_the_SDK_the_error_names_the_command_that_installs_it()
     {
-        _script.WriteProgram("bin/dotnet", "exit 145"); // a runtime alone, or an older SDK
+        _script.WriteProgram("bin/dotnet", "exit 145"); // Only a runtime, or an older SDK, is installed.
 
         var outcome = await _script.RunAsync("./eos demo");
 

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Users without Unix accounts on three machines with TLS. Each test has users of its own.</summary>
+/// <summary>Tests users without Unix accounts on three machines with TLS. Each test has its own users.</summary>
 public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
 {
     [SiteFact("aws", "chromium", "node")]

@@ -3,8 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// The README and the installation guide, with the real `./eos`: an instance of one node is used, grows to three,
-/// and bears the loss of the one that was alone.
+/// Runs the README and the installation guide with the real <c>./eos</c>: a single-node instance is used, grows to
+/// three nodes, and survives the loss of its first node.
 /// </summary>
 public sealed class GrowingTests : IAsyncLifetime
 {
@@ -59,7 +59,7 @@ public sealed class GrowingTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// What it printed. Sums of trees come up some time after the last change, so `ns check` is asked again.
+    /// Runs a command that must succeed and returns its output. Retries <c>ns check</c>, because tree totals lag.
     /// </summary>
     private async Task<string> SucceedsAsync(string line)
     {

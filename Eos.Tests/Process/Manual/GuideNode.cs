@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>One node with TLS that plays host1, and a shell that runs the examples of the guides on it.</summary>
+/// <summary>A fixture with one TLS node that acts as host1, and a shell that runs the guides' examples on it.</summary>
 public sealed partial class GuideNode : IAsyncLifetime
 {
     /// <summary>The contents of the user's file notes.txt.</summary>
@@ -26,7 +26,7 @@ public sealed partial class GuideNode : IAsyncLifetime
 
     private readonly Machine _machine = new("host1");
 
-    /// <summary>Users and groups of the examples are played by accounts that every Debian system has.</summary>
+    /// <summary>Maps the examples' users and groups to accounts that exist on every Debian system.</summary>
     private readonly Dictionary<string, string> _placeholders = new()
     {
         ["ann"] = "mail",
@@ -60,7 +60,7 @@ public sealed partial class GuideNode : IAsyncLifetime
         await _machine.DisposeAsync();
     }
 
-    /// <summary>Fills in a placeholder of later examples from earlier output, as the reader would.</summary>
+    /// <summary>Sets a placeholder for later examples to the text that a pattern matches in earlier output.</summary>
     internal void Capture(string placeholder, string output, string pattern)
     {
         Assert.Matches(pattern, output);

@@ -3,7 +3,6 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test that needs the AWS command line.</summary>
 public sealed class AwsFactAttribute : FactAttribute
 {
     public AwsFactAttribute() => Skip = Child.Missing("needs the program aws", "aws");

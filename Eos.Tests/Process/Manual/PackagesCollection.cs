@@ -1,7 +1,7 @@
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// Tests that make packages run one after another: `dotnet pack` writes into the folders of the projects.
+/// Runs the packaging tests sequentially, because <c>dotnet pack</c> writes into the project directories.
 /// </summary>
 [CollectionDefinition(Name)]
 public sealed class PackagesCollection

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tries what users get: the commands of the README, and the packages with the samples.</summary>
+/// <summary>Tests what users receive: the README's commands, the packages and the samples.</summary>
 [Collection(PackagesCollection.Name)]
 public sealed class ReleaseTests
 {
@@ -15,7 +15,7 @@ public sealed class ReleaseTests
 
     private static async Task RunAsync(string line)
     {
-        // These programs run as they do for users, without the settings of ChildRuntime.
+        // Run these programs as users do, without the settings from ChildRuntime.
         (string, string?)[] environment = [("DOTNET_TC_CallCounting", null), ("DOTNET_TieredPGO", null)];
         var outcome = await Child.RunAsync(
             "bash",

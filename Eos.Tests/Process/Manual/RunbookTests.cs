@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Three machines are installed as the guides say, and then repaired, backed up, upgraded and grown.</summary>
+/// <summary>Follows the guides to install three machines, then repair, back up, upgrade and grow them.</summary>
 public sealed class RunbookTests : IAsyncLifetime
 {
     private const int Files = 12;
@@ -167,7 +167,7 @@ public sealed class RunbookTests : IAsyncLifetime
         await IsWholeAsync();
     }
 
-    /// <summary>Only the metadata are lost: files need a replica that is left.</summary>
+    /// <summary>Deletes two nodes' metadata but not their disks, since files need a surviving replica.</summary>
     private async Task LoseTheMajorityAsync()
     {
         await _site.EosAsync("mkdir /eos/dev/last");
@@ -199,7 +199,7 @@ public sealed class RunbookTests : IAsyncLifetime
         await IsWholeAsync();
     }
 
-    /// <summary>The package stays the same here; <see cref="UpgradeTests"/> mixes versions.</summary>
+    /// <summary>Upgrades to the same package; <see cref="UpgradeTests"/> covers mixed versions.</summary>
     private async Task UpgradeAsync()
     {
         await _site.FollowAsync(Guide.Upgrade, "Before you upgrade");
@@ -209,7 +209,7 @@ public sealed class RunbookTests : IAsyncLifetime
         await IsWholeAsync();
     }
 
-    /// <summary>Three voters, nothing to complain of, and each file as it was stored.</summary>
+    /// <summary>Asserts that there are three voters, health is OK, and every file has its original contents.</summary>
     private async Task IsWholeAsync()
     {
         await UntilAsync("qdb ls -m", text => text.Split("role=voter state=up-to-date").Length == 3);

@@ -2,13 +2,11 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>
-/// The samples as their readers have them: applications that know nothing of the repository but its packages.
-/// </summary>
+/// <summary>Builds the samples as a user would: from the packages alone, without the repository.</summary>
 [Collection(PackagesCollection.Name)]
 public sealed class SampleTests : IDisposable
 {
-    /// <summary>As the tests were built, so that the packages are made of what is there.</summary>
+    /// <summary>The build configuration of the tests, so that packing uses the existing build output.</summary>
     private static readonly string Configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
 
     private readonly TemporaryFolder _folder = new();
@@ -38,7 +36,7 @@ public sealed class SampleTests : IDisposable
         foreach (var file in new[] { "Letters.csproj", "Program.cs" })
             File.Copy(RepositoryFile.Path($"samples/letters/{file}"), Path.Combine(sample, file));
 
-        // packages of others are taken from where they are; those of Eos are left nowhere
+        // Take third-party packages from the global cache, but keep the Eos packages out of it.
         await DotnetAsync(
             "build",
             sample,

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test that needs network namespaces, and these programs.</summary>
+/// <summary>Marks a test that needs network namespaces and the given programs.</summary>
 public sealed class SiteFactAttribute : FactAttribute
 {
     public SiteFactAttribute(params string[] programs) =>
@@ -12,7 +12,7 @@ public sealed class SiteFactAttribute : FactAttribute
             : "needs root, /dev/fuse and network namespaces";
 }
 
-/// <summary>The instance of the guide "The first day", on machines that <c>site.sh</c> makes of namespaces.</summary>
+/// <summary>The instance from the guide "The first day", on Linux namespaces created by <c>site.sh</c>.</summary>
 public sealed partial class SiteNetwork : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
@@ -26,7 +26,7 @@ public sealed partial class SiteNetwork : IAsyncLifetime
     /// <summary>The invitation links, by user.</summary>
     public Dictionary<string, string> Links { get; } = [];
 
-    /// <summary>The lines that the administrator has typed, on all machines together.</summary>
+    /// <summary>The total number of command lines that the administrator has run on all machines.</summary>
     public int TypedLines { get; private set; }
 
     public async Task InitializeAsync()
@@ -68,7 +68,7 @@ public sealed partial class SiteNetwork : IAsyncLifetime
         _folder.Dispose();
     }
 
-    /// <summary>Runs the administrator's lines below a heading, each on the machines that its comment names.</summary>
+    /// <summary>Runs the administrator's commands under a heading, each on the machines named in its comment.</summary>
     public async Task<string> FollowAsync(string page, string heading)
     {
         var printed = "";
@@ -86,7 +86,7 @@ public sealed partial class SiteNetwork : IAsyncLifetime
         return printed;
     }
 
-    /// <summary>Runs the lines below a heading on the laptop, for a user in place of Ann.</summary>
+    /// <summary>Runs the commands under a heading on the laptop, as the given user instead of Ann.</summary>
     public Task<string> FollowAsync(string page, string heading, string user) =>
         RunAsync(
             $"""
@@ -98,7 +98,7 @@ public sealed partial class SiteNetwork : IAsyncLifetime
             """
         );
 
-    /// <summary>Runs lines of bash on the laptop, all of which must succeed.</summary>
+    /// <summary>Runs bash commands on the laptop. All of them must succeed.</summary>
     public async Task<string> RunAsync(string lines)
     {
         var script = $"script{++_scripts}";

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The command line as a package, and the examples of the manual, against one node.</summary>
+/// <summary>Tests the packaged command-line tool and the manual's examples against one node.</summary>
 [Collection(PackagesCollection.Name)]
 public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
 {
@@ -67,7 +67,7 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         Assert.True(failed.Count == 0, string.Join('\n', failed));
     }
 
-    /// <summary>The others show commands that need a key, a file or a second instance.</summary>
+    /// <summary>The manual pages to test. Examples on other pages need a key, a file or a second instance.</summary>
     private static readonly string[] Manual =
     [
         "docs/reference/namespace.md",
@@ -78,7 +78,7 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
         "docs/reference/repair.md",
     ];
 
-    /// <summary>Some start a node or need more; `ns check` finds differences until totals have come up.</summary>
+    /// <summary>Skips examples that start or need other nodes, and <c>ns check</c>, because totals lag.</summary>
     private static bool IsLeftOut(string example) =>
         example.StartsWith("eos server ", StringComparison.Ordinal)
         || example.Contains(" node2 ", StringComparison.Ordinal)

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What the cache of a mount saves. These tests count all requests, so they have their own instance.</summary>
+/// <summary>Tests the mount cache. The tests count all requests, so they have their own instance.</summary>
 public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<MountedInstance>
 {
     [FuseFact]

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Files that programs have open while other machines, a quota or a small spool get in their way.</summary>
+/// <summary>Tests open files that are affected by other machines, a quota or a small spool.</summary>
 public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<MountedInstance>
 {
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py";

@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Programs on two real mounts of three nodes.</summary>
+/// <summary>Tests real programs on two mounts of a three-node instance.</summary>
 public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInstance>
 {
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py";

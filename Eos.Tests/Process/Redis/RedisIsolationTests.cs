@@ -2,9 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>
-/// A real node: whatever a client of the Redis protocol deletes or takes, files and the master's role stay.
-/// </summary>
+/// <summary>Tests on a real node that Redis clients cannot delete files or take the master lease.</summary>
 public class RedisIsolationTests
 {
     private int _rounds;
@@ -45,7 +43,7 @@ public class RedisIsolationTests
             Assert.Equal("what is kept", (await node.CliAsync("cat", $"/eos/dev/kept/file{i}")).Output);
     }
 
-    /// <summary>Everything by which user keys go or are taken, over and over.</summary>
+    /// <summary>Repeatedly sends every command that deletes user keys or takes a lease.</summary>
     private async Task DeleteAsync(int port, CancellationToken stop)
     {
         using var client = await RespClient.ConnectAsync(port);

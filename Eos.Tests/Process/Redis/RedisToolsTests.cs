@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Redis' own client programs against endpoints before a real group.</summary>
+/// <summary>Tests the official Redis client tools against endpoints backed by a real Raft group.</summary>
 public partial class RedisToolsTests
 {
     [RedisToolsFact]

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Large and slow bodies of XML at one node.</summary>
+/// <summary>Tests large and slow XML request bodies against one node.</summary>
 [Collection(nameof(S3Test))]
 public sealed class S3BodyTests(OneNode one) : S3Test(one)
 {

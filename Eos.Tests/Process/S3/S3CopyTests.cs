@@ -5,7 +5,7 @@ using static Eos.Tests.Support.S3User;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>CopyObject of objects that are too large for the path of small files.</summary>
+/// <summary>Tests CopyObject with objects that are too large for the small-file code path.</summary>
 [Collection(nameof(S3Test))]
 public sealed class S3CopyTests(OneNode one) : S3Test(one)
 {

@@ -5,23 +5,23 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>What a small PUT by one client costs three nodes with two replicas.</summary>
+/// <summary>Measures the cost of one client's small PUTs on three nodes with two replicas.</summary>
 public sealed class S3CostTests(ITestOutputHelper output)
 {
     private const int Objects = 150;
 
-    /// <summary>Sessions, leases, totals, heartbeats and joined deletions follow the clock, not the requests.</summary>
+    /// <summary>Sessions, leases, totals, heartbeats and batched deletions scale with time, not requests.</summary>
     private const int BackgroundCommitsPerSecond = 30,
         BackgroundRequestsPerSecond = 5,
         BackgroundSyncsPerSecond = 25,
         BackgroundMessagesPerSecond = 400;
 
-    /// <summary>A request and a response each: bucket, open, commit, journal append, and the two followers.</summary>
+    /// <summary>Two messages each for the bucket, the open, the commit, the append and the two followers.</summary>
     private const int MaxMessages = 12;
 
     private const int SinglePuts = 24;
 
-    /// <summary>A directory stores the open of an upload that is slow, which takes a commit of its own.</summary>
+    /// <summary>Each slow upload costs an extra commit, because the directory persists its open.</summary>
     private const int MaxSlowUploads = 10;
 
     [CompilerFact]
@@ -49,7 +49,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
             var seconds = 1 + (SystemClock.Instance.Now - begun).TotalSeconds;
 
             output.WriteLine($"{text}, {seconds:f1} s: requests, commits, syncs, messages = {string.Join(", ", cost)}");
-            // The lookup of the bucket and the open. A staged overwrite takes two more.
+            // Two requests: the bucket lookup and the open. A staged overwrite takes two more.
             Assert.InRange(cost[0], 2 * Objects, (2 * Objects) + (BackgroundRequestsPerSecond * seconds));
             Assert.InRange(cost[1], Objects, Objects + (BackgroundCommitsPerSecond * seconds));
             Assert.InRange(cost[2], 2 * Objects, (2 * Objects) + (BackgroundSyncsPerSecond * seconds));
@@ -60,7 +60,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
 
         Assert.InRange(await CountObjectCommitsAsync(nodes), 2 * Objects, (2 * Objects) + MaxSlowUploads);
 
-        // The bounds above grow with time. Background work only adds to some PUTs, so the cheaper ones show their cost.
+        // The bounds above grow with time. Background work affects only some PUTs, so check the cheaper ones.
         async Task CheckSinglePutsAsync(string text)
         {
             var metrics = $"http://{nodes[0].Status.Fst}/metrics";
@@ -76,7 +76,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
             }
 
             Assert.InRange(requestCounts.Order().ElementAt(SinglePuts / 4), 0, 2);
-            Assert.InRange(syncCounts.Min(), 0, 2); // A slow overwrite overlaps the deletions of the one before.
+            Assert.InRange(syncCounts.Min(), 0, 2); // A slow overwrite overlaps the previous one's deletions.
         }
 
         async Task<double[]> CountAsync()
@@ -95,7 +95,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>Kills the first node, and counts the commits in its log that name one of the objects.</summary>
+    /// <summary>Kills the first node and counts the commits in its log that mention one of the objects.</summary>
     private static async Task<int> CountObjectCommitsAsync(EosNodes nodes)
     {
         var last = (await Task.WhenAll(nodes.All.Select(CountCommitsAsync))).Max();

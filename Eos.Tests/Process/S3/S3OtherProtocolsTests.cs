@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A bucket as other protocols and hand-written requests meet it.</summary>
+/// <summary>Tests access to a bucket through other protocols and hand-written requests.</summary>
 [Collection(nameof(S3Test))]
 public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
 {

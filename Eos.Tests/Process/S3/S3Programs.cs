@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Three nodes with TLS, and the scripts that run real S3 clients on them.</summary>
+/// <summary>A fixture with three TLS nodes and scripts that run real S3 clients against them.</summary>
 public class S3Programs : IAsyncLifetime
 {
     private const string Functions = """
@@ -52,7 +52,7 @@ public class S3Programs : IAsyncLifetime
         assert 'SignatureDoesNotMatch' in get('py/small', 600, lambda url: url.replace('small', 'smell'))
         """;
 
-    /// <summary>Each client stores the files, and all but the first fetch those that another one has stored.</summary>
+    /// <summary>The script per client. Each uploads files; all but the first also download another's files.</summary>
     private static readonly Dictionary<string, string> Scripts = new()
     {
         ["aws"] = "put_aws; aws s3 cp --recursive --quiet s3://$B/aws out/0; same 0",
@@ -111,7 +111,7 @@ public class S3Programs : IAsyncLifetime
         _folder.Dispose();
     }
 
-    /// <summary>Runs a client's script on the first node, in a bucket of its own.</summary>
+    /// <summary>Runs a client's script against the first node, in its own bucket.</summary>
     internal Task RunClientAsync(string client, bool useHttps) =>
         RunAsync(
             $"{Functions}\naws s3 mb s3://$B\n{Scripts[client]}\naws s3 rb --force s3://$B > /dev/null",
@@ -120,7 +120,7 @@ public class S3Programs : IAsyncLifetime
             useHttps ? "True" : "False"
         );
 
-    /// <summary>Runs lines of bash in a new folder with the files to store, which is also the home directory.</summary>
+    /// <summary>Runs a bash script in a new home directory that contains the files to upload.</summary>
     internal async Task RunAsync(string script, params string[] args)
     {
         using var folder = new TemporaryFolder();
@@ -131,7 +131,7 @@ public class S3Programs : IAsyncLifetime
             ("HOME", folder.Path),
             ("LC_ALL", "C.UTF-8"),
             ("AWS_EC2_METADATA_DISABLED", "true"),
-            ("AWS_ENDPOINT_URL", "http://127.0.0.1:1"), // a script that names none reaches nobody
+            ("AWS_ENDPOINT_URL", "http://127.0.0.1:1"), // A script that sets no endpoint reaches no server.
             ("AWS_REGION", "us-east-1"),
             ("AWS_CA_BUNDLE", folder.Of("ca.pem")),
             ("NODE_EXTRA_CA_CERTS", folder.Of("ca.pem")),
@@ -160,7 +160,7 @@ public class S3Programs : IAsyncLifetime
         File.Copy(RepositoryFile.Path("README.md"), folder.Of("README.md"));
     }
 
-    /// <returns>The settings of nodes with TLS.</returns>
+    /// <summary>Writes the certificates and returns the node options that enable TLS.</summary>
     private async Task<string[]> WriteCertificatesAsync()
     {
         var authority = new GridAuthority(_folder.Of("authorities"));
@@ -180,10 +180,10 @@ public class S3Programs : IAsyncLifetime
     }
 }
 
-/// <summary>The same nodes, of which the second was killed between two multipart uploads.</summary>
+/// <summary>The same fixture, with the second node killed between two multipart uploads.</summary>
 public sealed class S3ProgramsAfterKill : S3Programs
 {
-    /// <summary>Completes the upload of `kept/later`, whose parts were stored before the kill.</summary>
+    /// <summary>The request to complete <c>kept/later</c>, whose parts were uploaded before the kill.</summary>
     internal Amazon.S3.Model.CompleteMultipartUploadRequest OpenUpload { get; private set; } = new();
 
     public override async Task InitializeAsync()

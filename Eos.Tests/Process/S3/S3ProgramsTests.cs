@@ -2,7 +2,6 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test that needs other people's clients of S3.</summary>
 public sealed class S3FactAttribute : FactAttribute
 {
     public S3FactAttribute() => Skip = S3Programs.Missing;
@@ -14,7 +13,7 @@ public sealed class S3TheoryAttribute : TheoryAttribute
     public S3TheoryAttribute() => Skip = S3Programs.Missing;
 }
 
-/// <summary>Real clients with their defaults, by HTTPS on three nodes.</summary>
+/// <summary>Tests real S3 clients with default settings over HTTPS on three nodes.</summary>
 public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Programs>
 {
     [S3Theory]
@@ -22,7 +21,7 @@ public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Progr
     public Task A_client_works_by_HTTPS(string client) => programs.RunClientAsync(client, useHttps: true);
 }
 
-/// <summary>Real clients with their defaults, by HTTP while one of three nodes is dead.</summary>
+/// <summary>Tests real S3 clients with default settings over HTTP while one of three nodes is down.</summary>
 public sealed class S3ProgramsAfterKillTests(S3ProgramsAfterKill programs) : IClassFixture<S3ProgramsAfterKill>
 {
     [S3Theory]

@@ -7,7 +7,7 @@ using static Eos.Tests.Support.S3User;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Keys, grants, locks and forms of S3, against one node.</summary>
+/// <summary>Tests S3 keys, grants, object locks and POST forms against one node.</summary>
 [Collection(nameof(S3Test))]
 public sealed class S3RightsTests(OneNode one) : S3Test(one)
 {

@@ -5,7 +5,7 @@ using static Eos.Tests.Support.S3User;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test with a new bucket of a user. AWS's client for .NET signs each chunk.</summary>
+/// <summary>Base class for tests with a user and a new bucket. The AWS SDK for .NET signs each chunk.</summary>
 public abstract class S3Test(OneNode one) : IAsyncLifetime
 {
     protected string B { get; } = $"b{Guid.NewGuid():n}";
@@ -31,7 +31,7 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
         return Task.CompletedTask;
     }
 
-    /// <returns>Empty: it has succeeded.</returns>
+    /// <summary>Returns the request's S3 error code, or an empty string if it succeeds.</summary>
     protected static async Task<string> CodeOfAsync(Task request) =>
         (await Record.ExceptionAsync(() => request)) switch
         {

@@ -8,7 +8,7 @@ using static Eos.Tests.Support.S3User;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Objects, parts and limits of S3, against one node.</summary>
+/// <summary>Tests S3 objects, multipart uploads and limits against one node.</summary>
 [Collection(nameof(S3Test))]
 public sealed class S3Tests(OneNode one) : S3Test(one)
 {

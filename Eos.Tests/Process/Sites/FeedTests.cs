@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The feed of a tree on three nodes, by all its readers.</summary>
+/// <summary>Tests the change feed of a tree on three nodes, through all of its consumers.</summary>
 public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstance>
 {
     private const string Functions = """

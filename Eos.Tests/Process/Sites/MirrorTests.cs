@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Two instances of one node each, 100 ms apart, that mirror a tree as the guide says.</summary>
+/// <summary>Tests two single-node instances, 100 ms apart, that mirror a tree as described in the guide.</summary>
 public sealed class MirrorTests : IAsyncLifetime
 {
     private const string Start = """

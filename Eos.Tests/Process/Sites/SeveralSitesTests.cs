@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>One instance with two nodes at one site, and a third one behind a long link.</summary>
+/// <summary>Tests one instance with two nodes at one site and a third across a high-latency link.</summary>
 public sealed class SeveralSitesTests : IAsyncLifetime
 {
     private readonly LongLink _sites = new();

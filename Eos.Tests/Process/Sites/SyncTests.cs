@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>`eos sync` between local trees and three nodes, compared by rsync.</summary>
+/// <summary>Tests <c>eos sync</c> between local trees and three nodes, and verifies the results with rsync.</summary>
 public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstance>
 {
     private const string Tree = """

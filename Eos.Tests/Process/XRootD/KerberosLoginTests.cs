@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Callers of `root://` who have a ticket of Kerberos, by XRootD's own programs.</summary>
+/// <summary>Tests Kerberos logins over <c>root://</c> with the XRootD client tools.</summary>
 public sealed class KerberosLoginTests : IAsyncLifetime
 {
     private const int Auth = 3000,
@@ -64,7 +64,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
-    /// <summary>What xrdfs sends as its credential, which the node has accepted.</summary>
+    /// <summary>Relays a successful xrdfs login to the node and returns the credentials that xrdfs sent.</summary>
     private async Task<byte[]> RecordCredentialsAsync((string, string?)[] environment)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

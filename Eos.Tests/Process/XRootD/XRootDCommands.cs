@@ -2,12 +2,12 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Every command of `xrdfs`, with names that are hard to write.</summary>
+/// <summary>Runs every <c>xrdfs</c> command on names that contain special characters.</summary>
 internal static class XRootDCommands
 {
     private const string Content = "hello xrootd\n";
 
-    /// <param name="parent">A directory that is there, or is made; nothing stays in it.</param>
+    /// <param name="parent">The working directory. It is created if missing and left empty.</param>
     public static async Task RunAllAsync(XRootDTools tools, string parent, TemporaryFolder scratch)
     {
         var folder = $"{parent}/a b%41#ü";

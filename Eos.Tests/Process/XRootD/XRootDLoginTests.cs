@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node with two keys of `sss`: for anybody, and for the user `games`.</summary>
+/// <summary>A node with two <c>sss</c> keys: one for any user and one for the user <c>games</c>.</summary>
 public sealed class NodeWithKeys : IAsyncLifetime
 {
     private static readonly SssClient ForAll = new(1, new string('a', 64)),
@@ -30,14 +30,14 @@ public sealed class NodeWithKeys : IAsyncLifetime
     }
 }
 
-/// <summary>Callers of `root://` who have a key, by XRootD's own programs.</summary>
+/// <summary>Tests <c>sss</c> key logins over <c>root://</c> with the XRootD client tools.</summary>
 public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWithKeys>
 {
     [XRootDFact]
     public async Task A_holder_of_a_key_is_its_user()
     {
         Assert.Equal("games", await UploadAsync("games"));
-        // xrdcp names nobody where a key lets it choose
+        // xrdcp sends no user name when the key allows any user.
         Assert.Equal("99", await UploadAsync("all"));
     }
 

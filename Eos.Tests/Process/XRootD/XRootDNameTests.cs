@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Names by `root://` behave as on a server of XRootD.</summary>
+/// <summary>Tests that namespace operations over <c>root://</c> behave as on an XRootD server.</summary>
 public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();

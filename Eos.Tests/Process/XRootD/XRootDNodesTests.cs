@@ -3,12 +3,12 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Three nodes with two filesystems each, for clients of `root://`.</summary>
+/// <summary>A fixture with three nodes of two filesystems each, for <c>root://</c> clients.</summary>
 public sealed class ThreeRootNodes : IAsyncLifetime
 {
     internal EosNodes Nodes { get; private set; } = null!;
 
-    /// <summary>At the first node, which no test kills.</summary>
+    /// <summary>The client tools for the first node, which no test kills.</summary>
     internal XRootDTools Tools { get; private set; } = null!;
 
     public async Task InitializeAsync()
@@ -20,10 +20,10 @@ public sealed class ThreeRootNodes : IAsyncLifetime
     public async Task DisposeAsync() => await Nodes.DisposeAsync();
 }
 
-/// <summary>The programs that users of `root://` have, against three nodes, of which some are killed.</summary>
+/// <summary>Tests the XRootD client tools against three nodes, some of which are killed.</summary>
 public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<ThreeRootNodes>, IDisposable
 {
-    /// <summary>The first node serves names only: it is not to be killed.</summary>
+    /// <summary>Keeps data off the first node, which must not be killed and serves only the namespace.</summary>
     private const string ElsewhereOnly = "eos.excludefsid=1,101";
 
     private readonly TemporaryFolder _folder = new();
@@ -63,13 +63,13 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
             await File.WriteAllTextAsync(_folder.Of($"many/f{i}"), $"{i}");
         await CliAsync("ns", "master", Nodes[master].Name);
 
-        // when the connection breaks after `close` was sent, the client can't know what has become of it
+        // Retries are needed: if the connection breaks after `close` is sent, the client cannot determine the result.
         string[] options = ["-r", "--parallel", "4", "--retry", "3"];
         var copying = Tools.TryCopyAsync([.. options, _folder.Of("many"), Tools.Url("/eos/dev/")]);
         await Eventually.Is(() => CountAsync("/eos/dev/many"), stored => stored >= files / 10, "files arrive");
         await Nodes[master].KillAsync();
         Assert.False(copying.IsCompleted);
-        await Nodes.StartAsync(master); // as a service manager does
+        await Nodes.StartAsync(master); // As a service manager would.
         var outcome = await copying;
 
         Assert.True(outcome.Code == 0, $"{outcome}");
@@ -137,7 +137,7 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
             _folder.Of("f"),
             Tools.Url($"/eos/dev/resumed?{ElsewhereOnly}&eos.layout.nstripes=2&eos.iobw=8")
         );
-        // The client has forgotten its first chunk of 8 MiB by then.
+        // By 12 MB, the client has discarded its first 8 MiB chunk.
         var server = await Eventually.Is(() => Task.FromResult(HeadWith(12_000_000, bytes)), i => i > 0, "bytes come");
         await Nodes[server].KillAsync();
         Assert.False(writing.IsCompleted);
@@ -148,7 +148,7 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
         Assert.Equal(bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
     }
 
-    /// <summary>A client that has to find out itself says that it can't connect.</summary>
+    /// <summary>Asserts that no client is redirected to the dead server, by checking their debug output.</summary>
     private async Task NobodyIsSentToAsync(int server)
     {
         await File.WriteAllTextAsync(_folder.Of("small"), "small");
@@ -166,11 +166,11 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
         }
     }
 
-    /// <summary>The node that alone reads or writes a large file.</summary>
+    /// <summary>Waits until exactly one node has a large file open, and returns its index.</summary>
     private async Task<int> ServerOfTransferAsync() =>
         (await Eventually.Is(ServersOfTransfers, found => found.Length == 1, "one node has a large file open"))[0];
 
-    /// <summary>The node that has noted an upload of these bytes, and has so many of them; -1: none.</summary>
+    /// <summary>Returns the index of the upload's head once it has more than <c>count</c> bytes, or -1.</summary>
     private int HeadWith(int count, byte[] bytes) =>
         Nodes
             .All.ToList()

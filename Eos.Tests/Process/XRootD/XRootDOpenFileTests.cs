@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Programs that keep files open, against one node.</summary>
+/// <summary>Tests XRootD clients that keep files open, against one node.</summary>
 public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 {
     private const string Prelude = """
@@ -94,7 +94,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     [XRootDPeerFact]
     public async Task A_program_that_forgets_to_close_is_told_so_and_leaves_files_to_others_of_its_user()
     {
-        // open files get a quarter of this memory: 2 048 readers, and one client half of them
+        // Open files may use a quarter of this heap, which is 2048 readers. One client may use half of them.
         await using var node = new EosProcess { Environment = [("DOTNET_GCHeapHardLimit", "0x10000000")] };
         await node.StartAsync();
         var tools = new XRootDTools(node.Status.Values["root"]);
@@ -202,7 +202,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
 
     private async Task<string> CatAsync(string name) => (await one.Node.CliAsync("cat", $"/eos/dev/{name}")).Output;
 
-    /// <summary>The program ends without closing anything.</summary>
+    /// <summary>Runs a Python program that exits without closing its files.</summary>
     private async Task RunAsync(string program, XRootDTools? tools = null)
     {
         var text = $"{Prelude}{program}\nos._exit(0)";

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A test that needs XRootD's server and its library for Python.</summary>
+/// <summary>Marks a test that needs the XRootD server and Python bindings.</summary>
 public sealed class XRootDPeerFactAttribute : FactAttribute
 {
     public XRootDPeerFactAttribute() =>
@@ -15,7 +15,6 @@ public sealed class XRootDPeerFactAttribute : FactAttribute
         );
 }
 
-/// <summary>A node that has a certificate.</summary>
 public sealed class NodeWithCertificate : IAsyncLifetime
 {
     internal EosProcess Node { get; } = new();
@@ -43,7 +42,7 @@ public sealed class NodeWithCertificate : IAsyncLifetime
     public async Task DisposeAsync() => await Node.DisposeAsync();
 }
 
-/// <summary>A node with the rest of XRootD: its server, the library that ROOT uses, and TLS.</summary>
+/// <summary>Tests a node with the XRootD server, with the client library that ROOT uses, and with TLS.</summary>
 public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<NodeWithCertificate>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -160,7 +159,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
         Assert.Equal("b'root' 2500004\n1000\n", outcome.Output);
     }
 
-    /// <summary>It does not run as root.</summary>
+    /// <summary>Starts an XRootD server, which cannot run as root.</summary>
     private async Task<System.Diagnostics.Process> StartServerAsync(int port, string more = "")
     {
         Directory.CreateDirectory(_folder.Of("f"));

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>The programs that users of `root://` have, against one node.</summary>
+/// <summary>Tests the XRootD client tools against one node.</summary>
 public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -39,7 +39,7 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
             Assert.Equal(name, await File.ReadAllTextAsync(_folder.Of("down/tree/" + name)));
     }
 
-    /// <summary>`xrdcp` 5.5 itself refuses to continue a target that is named as a file.</summary>
+    /// <summary>Uploads to a directory, since <c>xrdcp</c> 5.5 refuses to resume a target given as a file.</summary>
     [XRootDFact]
     public async Task Xrdcp_continues_files()
     {
@@ -61,7 +61,7 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
     [XRootDFact]
     public Task Xrdfs_has_its_commands() => XRootDCommands.RunAllAsync(_tools, "/eos/dev/fs", _folder);
 
-    /// <summary>As CERN's own program does: it opens a file that is the answer, and reads it.</summary>
+    /// <summary>Like CERN's client, sends each command by opening a file and reading the response from it.</summary>
     [XRootDFact]
     public async Task Commands_of_EOS_are_run()
     {
@@ -76,7 +76,7 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
             "mgm.proc.stdout=/eos/dev/commands/a b%& size=5\n&mgm.proc.stderr=&mgm.proc.retc=0",
             await _tools.AskAsync("cat", "/proc/user/?" + find)
         );
-        // nobody is not root because it says so
+        // An anonymous caller cannot become root by claiming uid 0.
         Assert.Contains(
             "&mgm.proc.retc=1",
             await _tools.AskAsync("cat", "/proc/admin/?mgm.cmd=vid&mgm.subcmd=rm&mgm.vid.key=x&eos.ruid=0&eos.rgid=0"),
@@ -92,7 +92,7 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
         Assert.Equal("five", await _tools.AskAsync("cat", "/eos/dev/commands/c"));
     }
 
-    /// <summary>ROOT writes the head of a file last; a program that is no copier may write anywhere.</summary>
+    /// <summary>ROOT writes a file's header last, so clients other than copy tools may write at any offset.</summary>
     [XRootDFact]
     public async Task Files_are_written_and_changed_anywhere()
     {

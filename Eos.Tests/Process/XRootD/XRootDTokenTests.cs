@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A token behind the path opens a closed directory to XRootD's programs.</summary>
+/// <summary>Tests that a token in the URL query gives the XRootD tools access to a private directory.</summary>
 public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsyncLifetime
 {
     private const string Closed = "/eos/dev/closed";

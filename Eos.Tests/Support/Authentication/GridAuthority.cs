@@ -5,17 +5,17 @@ using Eos.Host.Authentication;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A certificate with its key.</summary>
+/// <summary>A certificate with its private key.</summary>
 internal sealed record GridCertificate(X509Certificate2 Certificate, RSA Key);
 
-/// <summary>An authority as grids have it: with RSA, a folder for clients, and proxies of its users.</summary>
+/// <summary>A grid-style CA with RSA keys, a certificate directory for clients, and user proxies.</summary>
 internal sealed class GridAuthority
 {
     public const string AllRights = "1.3.6.1.5.5.7.21.1",
         NoRights = "1.3.6.1.5.5.7.21.2";
     private readonly GridCertificate _own;
 
-    /// <param name="folder">Gets the authority's certificate, under the name that OpenSSL looks for.</param>
+    /// <param name="folder">Receives the CA certificate, under the hashed name that OpenSSL expects.</param>
     public GridAuthority(string folder)
     {
         var name = new X500DistinguishedName("CN=Authority, DC=example, DC=org");
@@ -26,7 +26,7 @@ internal sealed class GridAuthority
 
     public GridCertificate Own => _own;
 
-    /// <summary>For users, and for servers on this machine.</summary>
+    /// <summary>Issues a certificate that is valid for a user or for a server on localhost.</summary>
     public GridCertificate Sign(string commonName)
     {
         var names = new SubjectAlternativeNameBuilder();
@@ -39,8 +39,8 @@ internal sealed class GridAuthority
         );
     }
 
-    /// <param name="name">Of the proxy; null: as it must be.</param>
-    /// <param name="mayLeadTo">How many further proxies; null: any.</param>
+    /// <param name="name">The proxy's subject, or null for a valid one.</param>
+    /// <param name="mayLeadTo">The max number of further proxies in the chain, or null for no limit.</param>
     public static GridCertificate MakeProxy(
         GridCertificate of,
         string? name = null,

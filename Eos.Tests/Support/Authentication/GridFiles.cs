@@ -3,14 +3,14 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs the programs of the grid.</summary>
+/// <summary>A test that is skipped unless the grid tools are installed.</summary>
 public sealed class GridFactAttribute : FactAttribute
 {
     public GridFactAttribute() => Skip = GridFiles.Missing;
 }
 
 /// <summary>
-/// What a site of the grid has in files: an authority, the VOMS server of the organisation `atlas`, and a user.
+/// The credential files of a grid site: a CA, the VOMS server of the organisation <c>atlas</c>, and a user.
 /// </summary>
 internal sealed class GridFiles : IDisposable
 {
@@ -53,7 +53,7 @@ internal sealed class GridFiles : IDisposable
 
     public string Of(string name) => _folder.Of(name);
 
-    /// <summary>As `NAME.pem` and `NAME.key`.</summary>
+    /// <summary>Writes the certificate to <c>NAME.pem</c> and its key to <c>NAME.key</c>.</summary>
     public void Write(string name, GridCertificate certificate)
     {
         File.WriteAllText(Of($"{name}.pem"), certificate.Certificate.ExportCertificatePem() + "\n");
@@ -62,9 +62,9 @@ internal sealed class GridFiles : IDisposable
             File.SetUnixFileMode(Of($"{name}.key"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    /// <summary>A proxy of the user, made by the programs of VOMS; the path of its file.</summary>
-    /// <param name="options">Those of `voms-proxy-fake`, as `-fqan /atlas`.</param>
-    /// <param name="signer">Whose certificate and key sign the attributes.</param>
+    /// <summary>Creates a VOMS proxy certificate for the user and returns the path of its file.</summary>
+    /// <param name="options">Options for <c>voms-proxy-fake</c>, such as <c>-fqan /atlas</c>.</param>
+    /// <param name="signer">The name of the certificate and key that sign the attributes.</param>
     public async Task<string> MakeProxyAsync(string name, string options, string signer = "voms")
     {
         var line =

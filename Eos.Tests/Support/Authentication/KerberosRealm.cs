@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs Kerberos and xrdcp: skipped without them.</summary>
+/// <summary>A test that is skipped unless Kerberos and xrdcp are installed.</summary>
 public sealed class KerberosFactAttribute : FactAttribute
 {
     public KerberosFactAttribute() =>
@@ -16,10 +16,10 @@ public sealed class KerberosFactAttribute : FactAttribute
         );
 }
 
-/// <summary>A realm of its own, EOS.TEST, with all its files in one folder, and its server on loopback.</summary>
+/// <summary>A private Kerberos realm, EOS.TEST, with all its files in one folder and its KDC on loopback.</summary>
 internal sealed class KerberosRealm(TemporaryFolder folder) : IDisposable
 {
-    // not in everybody's PATH
+    // Full paths, because /usr/sbin is not in every user's PATH.
     public const string Server = "/usr/sbin/krb5kdc",
         Database = "/usr/sbin/kdb5_util",
         Administrator = "/usr/sbin/kadmin.local";
@@ -28,7 +28,7 @@ internal sealed class KerberosRealm(TemporaryFolder folder) : IDisposable
     private readonly int _port = FreePort.Take(1)[0];
     private System.Diagnostics.Process? _server;
 
-    /// <summary>What programs need to find this realm, and no other.</summary>
+    /// <summary>The environment variables that make programs use only this realm.</summary>
     public (string, string?)[] Environment =>
         [
             ("KRB5_CONFIG", folder.Of("krb5.conf")),
@@ -36,7 +36,7 @@ internal sealed class KerberosRealm(TemporaryFolder folder) : IDisposable
             ("KRB5RCACHEDIR", folder.Path),
         ];
 
-    /// <summary>Starts the server; returns when it answers.</summary>
+    /// <summary>Starts the KDC and waits until it responds.</summary>
     public async Task StartAsync()
     {
         var place = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_port}");
@@ -75,7 +75,7 @@ internal sealed class KerberosRealm(TemporaryFolder folder) : IDisposable
         await Eventually.Is(() => TryLogInAsync("first"), outcome => outcome.Code == 0, "the server answers");
     }
 
-    /// <summary>A service, and the file with its key.</summary>
+    /// <summary>Adds a service principal and returns the path of its keytab.</summary>
     public async Task<string> AddServiceAsync(string principal)
     {
         var keytab = folder.Of("service.keytab");
@@ -84,7 +84,7 @@ internal sealed class KerberosRealm(TemporaryFolder folder) : IDisposable
         return keytab;
     }
 
-    /// <summary>A user who has logged in; what its programs need to know.</summary>
+    /// <summary>Adds a user, logs in, and returns the environment variables that select the user's tickets.</summary>
     public async Task<(string, string?)[]> AddUserAsync(string name)
     {
         await RunAsync(Administrator, "addprinc", "-pw", Password, name);

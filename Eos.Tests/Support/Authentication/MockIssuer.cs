@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Eos.Tests.Support;
 
-/// <summary>An issuer of tokens, whose configuration and keys a <see cref="WebServer"/> has below a path.</summary>
+/// <summary>A token issuer whose configuration and keys are served by a <see cref="WebServer"/> under a path.</summary>
 internal sealed class MockIssuer
 {
     private readonly WebServer _server;
@@ -23,7 +23,7 @@ internal sealed class MockIssuer
 
     public string Url => _server.Url + _path;
 
-    /// <summary>The issuer has only a new key from now on.</summary>
+    /// <summary>Replaces the signing key. The old key is no longer published.</summary>
     public void ChangeKey()
     {
         _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -39,8 +39,8 @@ internal sealed class MockIssuer
         _server.Files[$"{_path}/keys"] = Json(new { keys = new[] { key } });
     }
 
-    /// <summary>A token of the WLCG's profile for an hour.</summary>
-    /// <param name="changes">Other claims; null takes one away.</param>
+    /// <summary>Signs a WLCG profile token that is valid for an hour.</summary>
+    /// <param name="changes">Claims to add or override; a null value removes the claim.</param>
     public string Sign(string scope, params (string Name, object? Value)[] changes)
     {
         var claims = new Dictionary<string, object?>

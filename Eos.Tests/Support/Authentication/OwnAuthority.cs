@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Eos.Tests.Support;
 
-/// <summary>An authority of its own, which signs certificates of clients.</summary>
+/// <summary>A private certificate authority that issues client certificates.</summary>
 internal sealed class OwnAuthority : IDisposable
 {
     public const string ForClients = "1.3.6.1.5.5.7.3.2",
@@ -35,7 +35,7 @@ internal sealed class OwnAuthority : IDisposable
         return X509CertificateLoader.LoadPkcs12(whole.Export(X509ContentType.Pkcs12), null);
     }
 
-    /// <summary>A revocation list, as PEM.</summary>
+    /// <summary>Returns a revocation list that contains the certificate, in PEM format.</summary>
     public string Revoke(X509Certificate2 certificate)
     {
         var list = new CertificateRevocationListBuilder();

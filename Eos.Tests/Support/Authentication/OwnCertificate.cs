@@ -3,14 +3,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Eos.Tests.Support;
 
-/// <summary>
-/// A certificate that vouches for itself, in the forms that servers (PKCS#12) and clients (PEM) want.
-/// </summary>
+/// <summary>Creates a self-signed certificate in the formats for servers (PKCS#12) and clients (PEM).</summary>
 internal static class OwnCertificate
 {
     public const string Password = "word";
 
-    /// <summary>Writes name.p12 and name.pem into the folder; the paths.</summary>
+    /// <summary>Writes <c>NAME.p12</c> and <c>NAME.pem</c> to the folder and returns their paths.</summary>
     public static (string Pkcs12, string Pem) Write(TemporaryFolder folder, string name = "localhost")
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

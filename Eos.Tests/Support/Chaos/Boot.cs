@@ -3,12 +3,12 @@ using System.Diagnostics;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// How long a node alone takes from the start of its process until it answers for a state of so many keys of 100 bytes.
+/// Measures the time from process start to first response for a single node with many 100-byte values.
 /// </summary>
 internal static class Boot
 {
     private const int KeysEach = 100;
-    private const int Window = 64; // commands under way
+    private const int Window = 64; // max commands in flight
     private static readonly string Value = new('v', 100);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1),
         Writing = TimeSpan.FromSeconds(4);
@@ -86,10 +86,7 @@ internal static class Boot
         return clock.Elapsed;
     }
 
-    /// <summary>
-    /// Sets keys in an order that looks like chance, many commands under way. Goes on where it was if the node begins
-    /// again meanwhile.
-    /// </summary>
+    /// <summary>Writes keys in pseudo-random order with pipelined commands. Resumes if the node restarts.</summary>
     private static async Task LoadAsync(QdbProcess node, int keys)
     {
         var batches = (keys + KeysEach - 1) / KeysEach;
@@ -100,7 +97,7 @@ internal static class Boot
         }
     }
 
-    /// <summary>Returns how many batches are acknowledged.</summary>
+    /// <summary>Returns the number of acknowledged batches.</summary>
     private static async Task<int> LoadAsync(int port, int first, int batches, Func<int, IEnumerable<string>> args)
     {
         using var client = await RespClient.ConnectAsync(port);
@@ -122,13 +119,13 @@ internal static class Boot
         }
         catch (System.Net.Sockets.SocketException)
         {
-            // the node has ended the connection
+            // The node closed the connection; the result shows how far the load got.
         }
         await hearing;
         return done;
     }
 
-    /// <summary>The words of a batch of keys, by its number.</summary>
+    /// <summary>Returns a function that maps a batch number to the batch's MSET arguments.</summary>
     private static Func<int, IEnumerable<string>> Arguments(int keys, int seed) =>
         batch => Enumerable.Range(0, KeysEach).SelectMany(k => new[] { Key(batch * KeysEach + k + seed, keys), Value });
 

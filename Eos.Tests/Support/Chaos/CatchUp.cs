@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>A member that was away gets the state over a round trip of 100 ms, while a client writes on.</summary>
+/// <summary>Measures how fast a restarted member catches up over a 100 ms round trip, under write load.</summary>
 internal static class CatchUp
 {
     private const int RowsPerMiB = 1024;

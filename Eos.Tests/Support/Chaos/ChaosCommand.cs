@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>`./eos chaos`: simulated groups with --sim, else real nodes.</summary>
+/// <summary><c>./eos chaos</c>: runs chaos tests on real nodes, or on simulated groups with <c>--sim</c>.</summary>
 internal static class ChaosCommand
 {
     private const string Usage = """
@@ -131,7 +131,7 @@ internal static class ChaosCommand
         return result.Fault is null ? 0 : 1;
     }
 
-    /// <summary>The argument, else `EOS_SEED`, else a new seed.</summary>
+    /// <summary>Returns the seed from the argument or from <c>EOS_SEED</c>, or else a random one.</summary>
     private static int SeedOf(string? argument) =>
         int.TryParse(argument ?? Environment.GetEnvironmentVariable("EOS_SEED"), out var seed)
             ? seed

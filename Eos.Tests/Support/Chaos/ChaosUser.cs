@@ -3,8 +3,8 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>Writes, changes, renames and removes files in one tree, and remembers what was acknowledged.</summary>
-/// <param name="failed">Is told what was tried, and why it has failed.</param>
+/// <summary>Writes, updates, renames and removes files in one tree, and records what was acknowledged.</summary>
+/// <param name="failed">Called with the description and the error of each failed operation.</param>
 internal sealed class ChaosUser(EosClient client, string directory, Random chance, Action<string, EosException> failed)
 {
     private const int MaxFiles = 60;
@@ -13,7 +13,7 @@ internal sealed class ChaosUser(EosClient client, string directory, Random chanc
 
     public Dictionary<string, byte[]> Files { get; } = [];
 
-    /// <summary>Files whose change has failed. They are left alone, and must be as before or as after it.</summary>
+    /// <summary>Files whose change failed. They stay untouched and must be in the old or new state.</summary>
     public List<(FileState Before, FileState After)> InDoubt { get; } = [];
 
     public int Acknowledged { get; private set; }
@@ -72,6 +72,6 @@ internal sealed class ChaosUser(EosClient client, string directory, Random chanc
         await file.SyncAsync();
     }
 
-    /// <param name="Bytes">Null: there is no such file.</param>
+    /// <param name="Bytes">The contents, or null if the file does not exist.</param>
     internal sealed record FileState(string Path, byte[]? Bytes);
 }

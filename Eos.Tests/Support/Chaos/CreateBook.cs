@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>What clients were told about the files that they made and removed in one directory, and when.</summary>
+/// <summary>Records the outcome and time of each file create and removal in one directory.</summary>
 internal sealed class CreateBook(string path)
 {
     private readonly Lock _gate = new();
@@ -13,7 +13,7 @@ internal sealed class CreateBook(string path)
     private TimeSpan _longest;
     private TaskCompletionSource<long>? _next;
 
-    /// <summary>What is known of a file: whoever heard nothing does not know.</summary>
+    /// <summary>The outcome for a file; <c>Unknown</c> if no response was received.</summary>
     public enum Fate
     {
         Unknown,
@@ -26,7 +26,7 @@ internal sealed class CreateBook(string path)
 
     public IReadOnlyDictionary<string, Fate> Files => _files;
 
-    /// <summary>Acknowledged creates.</summary>
+    /// <summary>The number of acknowledged creates.</summary>
     public long Acknowledged => Interlocked.Read(ref _acknowledged);
 
     public void Begin(string name) => _files[name] = Fate.Unknown;
@@ -48,14 +48,14 @@ internal sealed class CreateBook(string path)
         }
     }
 
-    /// <summary>When the next create is acknowledged, by <see cref="Stopwatch"/>.</summary>
+    /// <summary>Returns the <see cref="Stopwatch"/> timestamp at which the next create is acknowledged.</summary>
     public Task<long> NextCreateAsync()
     {
         lock (_gate)
             return (_next = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
     }
 
-    /// <summary>The longest time without an acknowledged create since this was asked last.</summary>
+    /// <summary>Returns the longest time without an acknowledged create since the previous call.</summary>
     public TimeSpan TakeLongestGap()
     {
         lock (_gate)
@@ -66,7 +66,7 @@ internal sealed class CreateBook(string path)
         }
     }
 
-    /// <summary>What a listing has that it must not have, or lacks; null: nothing.</summary>
+    /// <summary>Describes the missing and unexpected entries of a listing, or returns null if there are none.</summary>
     public string? Fault(IReadOnlySet<string> listed)
     {
         var lost = _files.Where(f => f.Value == Fate.Stored && !listed.Contains(f.Key)).Select(f => f.Key).ToList();

@@ -5,15 +5,14 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Clients that make small files in all directories, some through each node: for each directory and each endpoint one
-/// maker, which makes one file after the other. What each was told stands in the directory's <see cref="CreateBook"/>.
-/// Now and then somebody tries who may not.
+/// Creates small files in all directories, with one sequential worker per directory and endpoint. Outcomes are recorded
+/// in the directory's <see cref="CreateBook"/>. Some creates are attempted without permission.
 /// </summary>
-/// <param name="removes">Of so many files that a maker has made it removes one again; 0: none.</param>
+/// <param name="removes">A worker removes one in this many files again; 0 means none.</param>
 internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> books, TimeSpan pause, int removes = 0)
     : IAsyncDisposable
 {
-    /// <summary>Mode of the directories: others than root may not write.</summary>
+    /// <summary>The mode of the directories (0755): only root may write.</summary>
     public const uint RootAlone = 0x1ed;
 
     private const int RefusedOneOf = 20;
@@ -24,7 +23,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
     > _gateways = [];
     private int _round;
 
-    /// <summary>Lets makers begin that speak to that node first; those of before have ended.</summary>
+    /// <summary>Starts workers that connect to the given node first. Its previous workers must have stopped.</summary>
     public void Open(int endpoint)
     {
         var root = nodes.Client(endpoint);
@@ -44,7 +43,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
         );
     }
 
-    /// <summary>The makers of that endpoint finish what they have begun.</summary>
+    /// <summary>Stops the workers of an endpoint after their current operations.</summary>
     public async Task CloseAsync(int endpoint)
     {
         if (!_gateways.Remove(endpoint, out var open))
@@ -62,7 +61,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
             await CloseAsync(endpoint);
     }
 
-    /// <summary>Lists all directories and compares; reads every file, if wanted.</summary>
+    /// <summary>Compares all directory listings with the recorded outcomes, and optionally reads every file.</summary>
     public async Task<IReadOnlyList<string>> FaultsAsync(bool bytes = false)
     {
         var faults = new List<string>();
@@ -78,7 +77,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
             {
                 var path = $"{book.Path}/{name}";
                 var read = new MemoryStream();
-                await client.GetAsync(path, read); // compares the checksum
+                await client.GetAsync(path, read); // Also verifies the checksum.
                 if (read.ToArray().AsSpan().SequenceEqual(BytesOf(path)))
                     return;
                 lock (faults)
@@ -124,18 +123,18 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
         }
         catch (OperationCanceledException)
         {
-            // it is enough
+            // The load was stopped.
         }
     }
 
-    /// <summary>The bytes of a file follow from its path.</summary>
+    /// <summary>Derives the contents of a file from its path.</summary>
     private static byte[] BytesOf(string path) =>
         Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat(path + "\n", 20)));
 
     private static Task PutAsync(EosClient client, CreateBook book, string name) =>
         client.PutAsync($"{book.Path}/{name}", new MemoryStream(BytesOf($"{book.Path}/{name}")));
 
-    /// <summary>False: refused, or nobody knows.</summary>
+    /// <summary>Returns false if the operation was rejected or its outcome is unknown.</summary>
     private static async Task<bool> DoneAsync(Func<Task> deed)
     {
         try

@@ -4,9 +4,9 @@ using Xunit.Sdk;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// `./eos chaos --disaster`: in each round one of three installed nodes loses one stored file or folder, or the
-/// metadata go back to a backup. Then the runbook is followed. No read may give wrong bytes, no file may be lost, and
-/// whenever health is OK, every file must be readable with one node stopped.
+/// <c>./eos chaos --disaster</c>: in each round, one of three installed nodes loses a stored file or folder, or the
+/// metadata is rolled back to a backup. The test then follows the runbook. No read may return wrong data, no file may
+/// be lost, and whenever health is OK, every file must be readable with one node stopped.
 /// </summary>
 internal sealed class DisasterChaos(Site site, Random random)
 {
@@ -107,7 +107,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         }
     }
 
-    /// <summary>The node gets the metadata from the others. If it does not start even then, it is replaced.</summary>
+    /// <summary>Restores the node's metadata from the others, or replaces the node if that fails.</summary>
     private async Task RecoverNodeAsync(Machine victim, Machine console, CommandLineInProcess line)
     {
         try
@@ -130,11 +130,11 @@ internal sealed class DisasterChaos(Site site, Random random)
         await AddSecondDiskAsync(victim);
     }
 
-    /// <summary>In the runbook, host3 has failed and the administrator works on host1.</summary>
+    /// <summary>Maps the runbook's host3 (failed) and host1 (administrator) to this round's hosts.</summary>
     private static Func<string, string> Rename(Machine victim, Machine console) =>
         text => Regex.Replace(text, "host[13]", name => name.Value == "host3" ? victim.Name : console.Name);
 
-    /// <summary>Has every copy read, as the scanners do in time, and does what health advises until it is OK.</summary>
+    /// <summary>Verifies every copy, as the scanners would, and follows health advice until it is OK.</summary>
     private async Task RepairAsync(Machine victim, Machine console, CommandLineInProcess line)
     {
         for (var step = 0; step < 4; step++)
@@ -158,7 +158,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         await WaitUntilHealthyAsync(line);
     }
 
-    /// <summary>Gives the instance a minute to heal by itself, unless a disk is broken.</summary>
+    /// <summary>Waits up to a minute for health to be OK or show a broken disk, and returns the report.</summary>
     private static async Task<string> ReadSettledHealthAsync(CommandLineInProcess line)
     {
         async Task<string> ReadAsync() => (await line.RunAsync(["health"])).Output;
@@ -186,7 +186,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         await Eventually.Is(() => RunAsync(line, "health"), text => BrokenFilesystem(text) != id, "the disk serves");
     }
 
-    /// <param name="isMetadataLost">All nodes have lost their metadata, and the backup is the one on the disks.</param>
+    /// <param name="isMetadataLost">Whether all nodes lose their metadata, so the on-disk backup is used.</param>
     private async Task RestoreAsync(bool isMetadataLost)
     {
         Console.WriteLine(isMetadataLost ? "all metadata are lost" : "an old backup is restored");
@@ -216,7 +216,7 @@ internal sealed class DisasterChaos(Site site, Random random)
         Assert.False(await TryStartAsync(site["host1"]), "host1 has started without its metadata");
     }
 
-    /// <summary>Health is OK, so the repaired node and one other must have all metadata and all files.</summary>
+    /// <summary>Checks that health OK means the repaired node and one other have all metadata and files.</summary>
     private async Task ProveRedundancyAsync(Machine repaired, Machine stopped)
     {
         await using var line = repaired.CommandLine();

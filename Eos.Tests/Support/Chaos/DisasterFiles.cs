@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>The files that users have stored, with the contents that each name must have.</summary>
+/// <summary>The files stored by users, with the expected contents of each path.</summary>
 internal sealed class DisasterFiles(Random random)
 {
     public static readonly string[] Directories = ["/eos/dev/replica", "/eos/dev/raid6"];
@@ -24,7 +24,7 @@ internal sealed class DisasterFiles(Random random)
         _contents.Remove(removed);
     }
 
-    /// <summary>Fails if a read succeeds with other bytes than were stored.</summary>
+    /// <summary>Reads all files and fails if a successful read returns wrong data.</summary>
     /// <returns>The errors of the files that can't be read.</returns>
     public async Task<List<string>> ReadAllAsync(CommandLineInProcess line)
     {
@@ -40,8 +40,8 @@ internal sealed class DisasterFiles(Random random)
     }
 
     /// <summary>
-    /// Checks the files after a restore and a salvage, and takes them as the new expectation. A name of the backup has
-    /// contents that it had then or later, unless it was replaced or removed since. No current contents are gone.
+    /// Checks the files after a restore and a salvage, and adopts them as the expected state. A backed-up path has its
+    /// contents from then or later, unless since replaced or removed. No current contents may be lost.
     /// </summary>
     public async Task AcceptRestoreAsync(CommandLineInProcess line, IReadOnlyDictionary<string, string> atBackup)
     {

@@ -6,17 +6,17 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>Harms the disks of running nodes behind their backs, and waits until the harm is repaired.</summary>
+/// <summary>Damages the disks of running nodes directly, and waits until the damage is repaired.</summary>
 internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
 {
     private const int Megabytes = 200;
 
-    /// <summary>So many bytes show whether a flipped bit is still there.</summary>
+    /// <summary>The number of bytes compared to check whether a flipped bit is still present.</summary>
     private const int Window = 16;
 
     private readonly List<(FsId Fs, TinyMount Mount)> _disks = [];
 
-    /// <summary>Gives each filesystem of the nodes a small disk of its own. Mounting takes root.</summary>
+    /// <summary>Moves each filesystem of the nodes to its own small disk. Mounting requires root.</summary>
     public async Task MountAsync(EosNodes nodes)
     {
         foreach (var node in nodes.All)
@@ -63,7 +63,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
             return () => !File.ReadAllBytes(path).AsSpan(at).StartsWith(damaged);
         });
 
-    /// <summary>Changes a byte of each item of one disk's packs.</summary>
+    /// <summary>Corrupts one byte of every packed item on one disk, and waits for the repairs.</summary>
     public async Task FlipItemsAsync()
     {
         var (fs, mount) = _disks[chance.Next(_disks.Count)];
@@ -80,7 +80,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
         }
         catch (IOException)
         {
-            // a pack was compacted meanwhile
+            // A pack was compacted concurrently; the items damaged so far are enough.
         }
 
         Console.WriteLine($"  {harmed.Count} items on filesystem {fs}");
@@ -96,7 +96,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
 
     public void Dispose() => _disks.ForEach(disk => disk.Mount.Dispose());
 
-    /// <param name="harm">Harms one copy, and says how to see that it is repaired.</param>
+    /// <param name="harm">Damages one copy and returns a check for whether it has been repaired.</param>
     private async Task HarmAsync(int oneOf, Func<string, Func<bool>> harm)
     {
         var (fs, mount) = _disks[chance.Next(_disks.Count)];
@@ -110,7 +110,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
             }
             catch (IOException)
             {
-                // a user has removed it, or its server has it open
+                // A user removed the copy, or its server has it open. Skip it.
             }
         }
 

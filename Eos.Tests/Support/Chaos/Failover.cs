@@ -4,15 +4,14 @@ using System.Text.RegularExpressions;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Kills the leader again and again under a load of writes: how long nothing is acknowledged, what that time was spent
-/// on, and whether anything acknowledged is lost.
+/// Repeatedly kills the leader under write load. Reports how long writes stall and why, and checks that no acknowledged
+/// write is lost.
 /// </summary>
 internal static partial class Failover
 {
-    /// <summary>One kill.</summary>
-    /// <param name="Election">From the kill until another leader serves, by the nodes' own words; null: none of
-    ///     them said it.</param>
-    /// <param name="Clients">From then until a client has an answer.</param>
+    /// <summary>The timings of one kill.</summary>
+    /// <param name="Election">From the kill until a new leader serves, per the logs; null if not logged.</param>
+    /// <param name="Clients">From then until a client gets a response.</param>
     private sealed record Kill(TimeSpan Gap, TimeSpan? Election, TimeSpan? Clients);
 
     private static readonly HistoryClient.Work Work = new(
@@ -88,7 +87,7 @@ internal static partial class Failover
                     + $"{Seconds(kill.Clients)} later"
             )
         );
-        // the long ones say what happened
+        // Print the election log for unusually long gaps.
         if (before.Count > 0 && kill.Gap > 1.5 * before.Select(k => k.Gap).Order().ElementAt(before.Count / 2))
             foreach (var line in said.Where(l => l.At <= to))
                 tell($"     {Seconds(line.At - killed)} {line.Name} {line.Text}");
@@ -120,7 +119,7 @@ internal static partial class Failover
             + $"least {Seconds(times[0])}";
     }
 
-    /// <summary>As the engine's loggers write it.</summary>
+    /// <summary>Parses a timestamp in the format of Akka.NET's loggers.</summary>
     private static DateTime Time(Match line)
     {
         var styles = DateTimeStyles.AdjustToUniversal | DateTimeStyles.AssumeUniversal;
@@ -132,7 +131,7 @@ internal static partial class Failover
         );
     }
 
-    /// <summary>What members log about elections.</summary>
+    /// <summary>Matches the log lines about elections.</summary>
     [GeneratedRegex(
         @"^\[INFO\]\[(?<at>[^\]]+)\].* [^ ]+:\d+: (?<text>(Follower|PreCandidate|Candidate|Leader) in term .*|serves as leader .*)$"
     )]

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>`./eos chaos --files`: programs write by XRootD's library while nodes are killed and stopped.</summary>
+/// <summary><c>./eos chaos --files</c>: XRootD clients write while nodes are killed and paused.</summary>
 internal static class FileChaos
 {
     public static async Task<int> RunAsync(TimeSpan time, int seed)
@@ -41,14 +41,14 @@ internal static class FileChaos
         return writers.ExitCode;
     }
 
-    /// <summary>How long a fault lasts is a part of the plan.</summary>
+    /// <summary>Waits for a fixed time, because the duration of a fault is part of the test plan.</summary>
     private static async Task LetPassAsync(TimeSpan time)
     {
         using var timer = new PeriodicTimer(time);
         await timer.WaitForNextTickAsync();
     }
 
-    /// <param name="node">Not the first: clients ask for names there.</param>
+    /// <param name="node">Any node but the first, which serves the clients' namespace requests.</param>
     private static async Task HarmAsync(EosNodes nodes, int node, bool kills, TimeSpan pause)
     {
         Console.WriteLine($"{(kills ? "kill -9" : "SIGSTOP")} {nodes[node].Name} for {pause.TotalSeconds} s");

@@ -5,8 +5,8 @@ using Eos.Tests.Support.Raft;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// What clients asked of a store and what they were told, with times on one clock. Values are written once; a counter's
-/// are given by the store.
+/// Records the clients' requests to a store and the responses, timed on one clock. Each register value is written only
+/// once; counter values are assigned by the store.
 /// </summary>
 internal sealed class History(int seed = 1)
 {
@@ -23,12 +23,12 @@ internal sealed class History(int seed = 1)
 
     public long Acknowledged => Interlocked.Read(ref _acknowledged);
 
-    /// <summary>Operations whose outcome nobody knows: they may have happened, or may yet happen.</summary>
+    /// <summary>The number of operations with an unknown outcome. They may have taken effect, or still may.</summary>
     public long Unknown => Interlocked.Read(ref _unknown);
 
     public static long Now => Stopwatch.GetTimestamp();
 
-    /// <summary>For the random choices of one more client.</summary>
+    /// <summary>Returns the random seed for another client.</summary>
     public int NextSeed() => Interlocked.Increment(ref _seed) & int.MaxValue;
 
     public long NextValue() => Interlocked.Increment(ref _value);
@@ -45,7 +45,7 @@ internal sealed class History(int seed = 1)
     public void MayHaveCounted(string key, long start) =>
         KeepUnknown(_counters, key, new Call(true, 0, start, long.MaxValue));
 
-    /// <summary>The longest times without an acknowledgement, longest first.</summary>
+    /// <summary>The periods without an acknowledged write, longest first.</summary>
     public IReadOnlyList<TimeSpan> Gaps
     {
         get
@@ -55,14 +55,14 @@ internal sealed class History(int seed = 1)
         }
     }
 
-    /// <summary>The longest time without an acknowledged write since this was asked last.</summary>
+    /// <summary>Returns the longest time without an acknowledged write since the previous call.</summary>
     public TimeSpan TakeLongestGap()
     {
         var (from, to) = TakeLongestSpan();
         return to - from;
     }
 
-    /// <summary>The same: from when to when.</summary>
+    /// <summary>Returns the start and end of the longest write outage since the previous call.</summary>
     public (DateTime From, DateTime To) TakeLongestSpan()
     {
         lock (_gate)
@@ -76,7 +76,7 @@ internal sealed class History(int seed = 1)
     }
 
     /// <summary>
-    /// What no order of the calls explains, or null. Each register and each counter for itself (Lowe).
+    /// Describes a linearizability violation, or returns null. Each key is checked separately (Lowe).
     /// </summary>
     public string? Fault() =>
         _registers
@@ -88,8 +88,8 @@ internal sealed class History(int seed = 1)
             .FirstOrDefault();
 
     /// <summary>
-    /// A counter gives each number once, a later call a greater one, and skips no more numbers than calls have an
-    /// unknown outcome.
+    /// Checks that a counter returns each number once, returns greater numbers to later calls, and skips no more
+    /// numbers than there are calls with an unknown outcome.
     /// </summary>
     private static string? CounterFault(List<Call> calls)
     {
@@ -97,7 +97,7 @@ internal sealed class History(int seed = 1)
         for (var i = 1; i < told.Count; i++)
             if (told[i].Value == told[i - 1].Value)
                 return $"{told[i].Value} was given twice";
-        // read backwards, each number's call must not have begun after a greater one's had ended
+        // A call must not have started after a call that returned a greater number had ended.
         var earliestEnd = long.MaxValue;
         foreach (var call in told.AsEnumerable().Reverse())
         {

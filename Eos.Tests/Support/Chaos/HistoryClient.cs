@@ -4,14 +4,13 @@ using System.Net.Sockets;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// A client over the Redis protocol that asks one thing after the other of whichever node leads, and keeps what it was
-/// told. A node that answers -MOVED did nothing; of anything else that is no answer (an error, silence, a lost
-/// connection) it does not know whether it happened.
+/// A Redis protocol client that sends one request at a time to the current leader and records the results. A -MOVED
+/// reply means that nothing happened. After an error, a timeout or a lost connection, the outcome is unknown.
 /// </summary>
 internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, HistoryClient.Work work) : IDisposable
 {
     /// <summary>
-    /// How it works: keys of each kind, the pause between two operations, and how long it waits for an answer.
+    /// The workload: the number of keys of each kind, the pause between operations, and the response timeout.
     /// </summary>
     public sealed record Work(int Keys, TimeSpan Pause, TimeSpan Timeout, double Writes = 0.5);
 
@@ -31,7 +30,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         }
     }
 
-    /// <summary>One operation on some key.</summary>
+    /// <summary>Runs one random operation on a random key.</summary>
     private Task OneAsync()
     {
         var key = _random.Next(work.Keys);
@@ -87,7 +86,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
     }
 
     /// <summary>
-    /// Reads every key once from the node at hand, which must lead; false if it does not answer all of them.
+    /// Reads every register from the current node, which must be the leader. Returns false if a read fails.
     /// </summary>
     public async Task<bool> ReadAllAsync()
     {
@@ -104,7 +103,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
 
     private abstract record Told
     {
-        /// <summary>It did not happen and will not.</summary>
+        /// <summary>The operation has not taken effect and never will.</summary>
         public sealed record Nothing : Told;
 
         public sealed record Unknown : Told;
@@ -139,7 +138,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         catch (Exception e)
             when (e is SocketException or TimeoutException or ObjectDisposedException or OperationCanceledException)
         {
-            // the connection is lost, or nobody answers on it
+            // The connection was lost or timed out, so the outcome is unknown.
         }
         await ElsewhereAsync(ports[_random.Next(ports.Count)]);
         return new Told.Unknown();

@@ -6,7 +6,7 @@ using Eos.Namespace;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>Where directories live: asks the shard regions of the nodes, as a node would.</summary>
+/// <summary>Finds the nodes that host directories by querying their shard regions, as a node would.</summary>
 internal sealed class Homes(QdbProcesses nodes) : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -35,9 +35,9 @@ internal sealed class Homes(QdbProcesses nodes) : IDisposable
             .WithFallback(Eos.Client.Keytab.Read(nodes.Keytab))
             .WithFallback(EosNode.Configuration)
             .WithFallback(ClusterSharding.DefaultConfig())
-    ); // has the serializers of the questions
+    ); // For the serializers of the queries.
 
-    /// <summary>The directories that are awake on that node; null if it does not answer.</summary>
+    /// <summary>Returns the directories that are active on a node, or null if the node does not respond.</summary>
     public async Task<IReadOnlySet<DirectoryId>?> OnAsync(int node)
     {
         try
@@ -59,7 +59,7 @@ internal sealed class Homes(QdbProcesses nodes) : IDisposable
         }
     }
 
-    /// <summary>The node where that directory is awake; -1: none says so.</summary>
+    /// <summary>Returns the node on which a directory is active, or -1 if no node reports it.</summary>
     public async Task<int> HomeOfAsync(DirectoryId directory)
     {
         for (var node = 0; node < nodes.Nodes.Count; node++)

@@ -4,10 +4,10 @@ using System.Globalization;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// A whole instance under a nemesis: three nodes with all roles, clients that make and remove files through each of
-/// them. In the end every acknowledged file is there with its bytes, nothing is there that was refused or removed, the
-/// master role was one node's at a time, and all states of the group are the same. Faults come in spells; after
-/// each it is measured how soon every directory takes a create.
+/// Injects faults into three nodes with all roles while clients create and remove files through each node. Checks that
+/// every acknowledged file is intact, that no rejected or removed file exists, that there was one master at a time, and
+/// that all Raft members have the same state. After each period of faults, measures how soon every directory accepts a
+/// create.
 /// </summary>
 internal sealed class InstanceChaos(int seed, Action<string> tell)
 {
@@ -17,7 +17,7 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Spell = TimeSpan.FromSeconds(30);
 
-    /// <summary>A directory that takes no create for so long after the last fault is a fault itself.</summary>
+    /// <summary>The max time after the last fault until every directory must accept a create.</summary>
     private static readonly TimeSpan LongestRecovery = TimeSpan.FromSeconds(90);
 
     public async Task<int> RunAsync(TimeSpan time)
@@ -90,7 +90,7 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
             );
     }
 
-    /// <returns>The time from the end of the last fault until every directory has taken a create.</returns>
+    /// <returns>The time from the end of the last fault until every directory has accepted a create.</returns>
     private static async Task<TimeSpan> HarmAsync(
         ProcessNemesis nemesis,
         TimeSpan spell,
@@ -118,7 +118,7 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
     }
 
     /// <summary>
-    /// Each grant of the role has a greater token than those before, and in the end all nodes name the same master.
+    /// Checks that the master's fencing tokens increase, and that all nodes finally report the same master.
     /// </summary>
     private async Task<IReadOnlyList<string>> MasterFaultsAsync(QdbProcesses nodes)
     {

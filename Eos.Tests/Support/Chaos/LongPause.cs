@@ -5,9 +5,8 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Stops a node of an instance (SIGSTOP) for far longer than all leases, lets it go on, and measures how long it takes
-/// until its member of the group has what it missed and its own gateway serves all directories again: the node that
-/// leads the group, and then another.
+/// Pauses a node (SIGSTOP) for much longer than any lease, resumes it, and measures how soon its Raft member catches up
+/// and its gateway serves all directories again. The leader is paused first, then another node.
 /// </summary>
 internal sealed class LongPause(Action<string> tell)
 {
@@ -16,8 +15,8 @@ internal sealed class LongPause(Action<string> tell)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <param name="victims">How many are stopped, one after the other.</param>
-    /// <returns>Whether all of them served in time.</returns>
+    /// <param name="victims">The number of nodes to pause, one at a time.</param>
+    /// <returns>Whether all paused nodes recovered in time.</returns>
     public async Task<bool> RunAsync(TimeSpan pause, int victims)
     {
         await using var nodes = new QdbProcesses(
@@ -83,8 +82,8 @@ internal sealed class LongPause(Action<string> tell)
     }
 
     /// <summary>
-    /// Whether this node's own gateway shows in every directory what was made while it slept, and makes something
-    /// there.
+    /// Checks whether the node's own gateway lists what was created during the pause, and can create entries, in every
+    /// directory.
     /// </summary>
     private static async Task<bool> ServesAllAsync(QdbProcesses nodes, int node)
     {
@@ -99,7 +98,7 @@ internal sealed class LongPause(Action<string> tell)
             }
             catch (EosException e) when (e.Why == Errno.Exists)
             {
-                // by a try before
+                // An earlier attempt created the directory.
             }
         }
         return (await client.StatisticsAsync()).Leadership.Local == nodes.AddressOf(node);

@@ -5,28 +5,27 @@ using System.Text;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>How a store lies.</summary>
+/// <summary>The kind of fault that a <see cref="LyingStore"/> has.</summary>
 internal enum Lie
 {
     None = 0,
 
-    /// <summary>Now and then it acknowledges a write and forgets it.</summary>
+    /// <summary>Occasionally acknowledges a write without storing it.</summary>
     ForgetsWrites = 1,
 
-    /// <summary>Now and then it answers with the value before the present one.</summary>
+    /// <summary>Occasionally returns the previous value.</summary>
     ReadsThePast = 2,
 
-    /// <summary>Now and then it counts the same number twice.</summary>
+    /// <summary>Occasionally returns the same counter value twice.</summary>
     CountsTwice = 3,
 
     /// <summary>
-    /// Now and then it says that the outcome is unknown, and applies the write or does not: no lie, but a trap for the
-    /// harness.
+    /// Occasionally fails a write, which may or may not be applied. This is valid and must not be reported.
     /// </summary>
     DoesNotKnow = 4,
 }
 
-/// <summary>A store in memory behind the Redis protocol that lies, to prove that the harness notices.</summary>
+/// <summary>A deliberately faulty in-memory Redis server, used to show that the harness detects violations.</summary>
 internal sealed class LyingStore : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -61,7 +60,7 @@ internal sealed class LyingStore : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // the test is over
+            // The listener was stopped at the end of the test.
         }
     }
 
@@ -76,7 +75,7 @@ internal sealed class LyingStore : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
         {
-            // the client has left
+            // The client disconnected.
         }
         _open.TryRemove(socket, out _);
     }

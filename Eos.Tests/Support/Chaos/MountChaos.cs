@@ -1,9 +1,9 @@
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>`./eos chaos --mount`: two mounts write and read each other's files while nodes and workers fail.</summary>
+/// <summary><c>./eos chaos --mount</c>: two mounts share files while nodes and workers fail.</summary>
 internal static class MountChaos
 {
-    /// <summary>Those of this instance, by the folder that their workers were given.</summary>
+    /// <summary>Saves the pids of this instance's mount supervisors, found by their workers' folders.</summary>
     private const string NoteSupervisors = """
         for mount in a b; do
           folder=$(realpath $ROOT)/$mount

@@ -5,8 +5,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Kills the nodes of an instance in turn under a load of creates: how long nothing is acknowledged in directories that
-/// lived there, how long elsewhere, and whether anything acknowledged is lost.
+/// Kills the nodes of an instance one at a time while files are created. Measures the outage in directories on the
+/// killed node and elsewhere, and checks that no acknowledged file is lost.
 /// </summary>
 internal sealed class NamespaceFailover(Action<string> tell)
 {
@@ -71,7 +71,7 @@ internal sealed class NamespaceFailover(Action<string> tell)
     {
         var victim = _chance.Next(Nodes);
         await FlowsAsync(ids.Values);
-        // a node that has just come back has no directories until the next rebalances
+        // A node that has just restarted hosts no directories until the next rebalance.
         var home = await Eventually.Is(
             async () => (await homes.OnAsync(victim))?.Where(ids.ContainsKey).Select(id => ids[id]).ToList() ?? [],
             there => there.Count >= 2,

@@ -4,15 +4,15 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// The node's program as the next release will be: it knows one level of messages and one format more. Its library is
-/// that of this build with another text in <see cref="Levels.OfThisBuild"/>, which spares a compilation.
+/// Builds a node program that acts as the next release, with one more message level and format. To avoid a compilation,
+/// it patches the string of <see cref="Levels.OfThisBuild"/> in a copy of this build.
 /// </summary>
 internal static class NextBuild
 {
     public static Levels Levels { get; } =
         new(Above(Levels.OfThisBuild.Messages.Highest), Above(Levels.OfThisBuild.Formats.Highest));
 
-    /// <param name="levels">Null: those of the next release.</param>
+    /// <param name="levels">The supported levels, or null for those of the next release.</param>
     /// <returns>The path of the program.</returns>
     public static string Create(TemporaryFolder folder, Levels? levels = null)
     {

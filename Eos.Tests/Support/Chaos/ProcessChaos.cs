@@ -3,12 +3,12 @@ using System.Diagnostics;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Real nodes under a nemesis, with clients that record what they were told; then everything is healed and the
-/// histories are judged. All states have the same digest in the end, and each node leads once and gives all values.
+/// Injects faults into real nodes while clients record histories, then heals the faults and checks the histories. All
+/// nodes must end with the same digest, and each must return all values as leader.
 /// </summary>
 internal static class ProcessChaos
 {
-    /// <summary>What a run showed. <paramref name="Fault"/>: what was wrong, or null.</summary>
+    /// <summary>The result of a run. <paramref name="Fault"/> describes the violation, or is null.</summary>
     public sealed record Result(
         string? Fault,
         long Acknowledged,

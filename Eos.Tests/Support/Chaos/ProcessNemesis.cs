@@ -3,21 +3,21 @@ using System.Diagnostics;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// What goes wrong with real nodes: one hand kills, stops and fills disks, the other cuts links; both at once.
+/// Injects faults into real nodes. One loop kills and pauses nodes and fills disks; another cuts links.
 /// </summary>
-/// <param name="seed">Gives the order of the faults and their lengths; who leads is up to the nodes.</param>
+/// <param name="seed">Determines the order and duration of the faults, but not which node leads.</param>
 internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string> tell)
 {
     private readonly Random _ofNodes = new(seed);
     private readonly Random _ofLinks = new(~seed);
 
-    /// <summary>How often each thing was done.</summary>
+    /// <summary>The number of injected faults of each kind.</summary>
     public SortedDictionary<string, int> Done { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>When the last fault ended, by <see cref="Stopwatch"/>.</summary>
+    /// <summary>The <see cref="Stopwatch"/> timestamp at which the last fault ended.</summary>
     public long LastEnd { get; private set; } = Stopwatch.GetTimestamp();
 
-    /// <summary>Returns when the last fault has ended.</summary>
+    /// <summary>Injects faults until cancelled, and returns when the last fault has ended.</summary>
     public async Task RunAsync(CancellationToken end)
     {
         await Task.WhenAll(OnNodes(), OnLinks());
@@ -76,7 +76,7 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
             }
             catch (IOException)
             {
-                // full
+                // The disk is full, as intended.
             }
         }
         await WaitAsync(_ofNodes.Next(500, 5000), end);
@@ -126,7 +126,7 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
         tell($"{what}: {whom}");
     }
 
-    /// <summary>False when the run is over.</summary>
+    /// <summary>Waits for the given time. Returns false if the run ends first.</summary>
     private static async Task<bool> WaitAsync(int milliseconds, CancellationToken end)
     {
         try

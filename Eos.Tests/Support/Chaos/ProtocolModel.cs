@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>Runs `Support/Protocols/model.py`, which compares all interfaces of a node with one model.</summary>
+/// <summary>Runs <c>Support/Protocols/model.py</c>, which checks all interfaces of a node against one model.</summary>
 internal static class ProtocolModel
 {
-    /// <param name="amount">A number of seeds, or minutes with an `m` after them.</param>
+    /// <param name="amount">A number of seeds, or of minutes with the suffix <c>m</c>.</param>
     public static async Task<Outcome> RunAsync(int firstSeed, string amount)
     {
         using var script = StartScript.OfThisBuild();
@@ -18,7 +18,7 @@ internal static class ProtocolModel
         );
     }
 
-    /// <summary>`./eos chaos --protocols`.</summary>
+    /// <summary>Implements <c>./eos chaos --protocols</c>.</summary>
     public static async Task<int> SearchAsync(TimeSpan time, int seed)
     {
         if (new FuseFactAttribute("python3", "xrdcp", "zstdcat").Skip is { } lack)

@@ -1,8 +1,7 @@
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// A real node with the role qdb in a process of its own, which is killed, stopped and started on the same folder and
-/// ports.
+/// A qdb node in its own process, which can be killed, paused and restarted on the same folder and ports.
 /// </summary>
 internal sealed class QdbProcess(string name, string folder, int redis, IReadOnlyList<string> args) : IAsyncDisposable
 {
@@ -13,7 +12,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
 
     public string Folder => folder;
 
-    /// <summary>Where its Redis endpoint is.</summary>
+    /// <summary>The port of the node's Redis endpoint.</summary>
     public int Redis => redis;
 
     public bool Up => _process is not null;
@@ -32,7 +31,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         _runs.Add(_process.Said);
     }
 
-    /// <summary>kill -9.</summary>
+    /// <summary>Kills the process with SIGKILL.</summary>
     public async Task KillAsync()
     {
         if (_process is not { } process)
@@ -43,7 +42,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         Paused = false;
     }
 
-    /// <summary>SIGTERM, and waits until it has ended in good order.</summary>
+    /// <summary>Sends SIGTERM and waits for a clean exit.</summary>
     public async Task StopAsync()
     {
         if (_process is not { } process)
@@ -53,13 +52,13 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         _process = null;
     }
 
-    /// <summary>Bytes of memory of the process; 0: it does not run.</summary>
+    /// <summary>The memory used by the process, in bytes, or 0 if it is not running.</summary>
     public long Memory => _process?.Memory ?? 0;
 
-    /// <summary>Processor time of the process.</summary>
+    /// <summary>The CPU time used by the process.</summary>
     public TimeSpan Spent => _process?.Spent ?? TimeSpan.Zero;
 
-    /// <summary>SIGSTOP.</summary>
+    /// <summary>Pauses the process with SIGSTOP.</summary>
     public void Pause()
     {
         _process?.Pause();
@@ -72,7 +71,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         Paused = false;
     }
 
-    /// <summary>One command, asked of this node alone; "" if it does not answer in time.</summary>
+    /// <summary>Sends one command to this node only. Returns an empty string on a timeout or error.</summary>
     public async Task<string> AskAsync(string command, TimeSpan within)
     {
         try
@@ -87,10 +86,10 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         }
     }
 
-    /// <summary>A line of raft-info, "" if there is none.</summary>
+    /// <summary>Returns one field of <c>raft-info</c>, or an empty string if it is missing.</summary>
     public Task<string> InfoAsync(string what) => LineAsync("raft-info", what);
 
-    /// <summary>How far the state is, and its digest there.</summary>
+    /// <summary>Returns the index of the last applied entry and the state digest at that index.</summary>
     public async Task<(string Applied, string Digest)> DigestAsync()
     {
         var info = await AskAsync("quarkdb-info", TimeSpan.FromSeconds(2));
@@ -106,17 +105,17 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         return at < 0 ? "" : info[(at + what.Length + 2)..].Split(" +")[0].TrimEnd(']');
     }
 
-    /// <summary>The same as a number, 0 if there is none.</summary>
+    /// <summary>Returns a numeric field of <c>raft-info</c>, or 0 if it is missing.</summary>
     public async Task<long> NumberAsync(string what) =>
         long.TryParse(await InfoAsync(what), out var number) ? number : 0;
 
-    /// <summary>Everything that this run of the node printed.</summary>
+    /// <summary>The output lines of the node's current run.</summary>
     public IReadOnlyCollection<string> Said => _process?.Said ?? [];
 
-    /// <summary>Everything that all runs of the node printed.</summary>
+    /// <summary>The output lines of all runs of the node.</summary>
     public IEnumerable<string> History => _runs.SelectMany(run => run);
 
-    /// <summary>What the node printed last.</summary>
+    /// <summary>Returns the node's most recent output.</summary>
     public string Transcript() => _process?.Transcript() ?? "";
 
     public ValueTask DisposeAsync() => _process?.DisposeAsync() ?? ValueTask.CompletedTask;

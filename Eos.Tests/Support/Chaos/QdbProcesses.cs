@@ -4,8 +4,8 @@ using Eos.Gateway;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// A group of real nodes on this machine, with a network between them that can be slow or cut; of role qdb, or of all
-/// roles, as an instance of three nodes has them.
+/// A group of node processes on this machine, with links that can be slowed or cut. The nodes have either the qdb role
+/// or all roles.
 /// </summary>
 internal sealed class QdbProcesses : IAsyncDisposable
 {
@@ -13,12 +13,9 @@ internal sealed class QdbProcesses : IAsyncDisposable
     private readonly TinyMount? _small;
     private readonly IReadOnlyList<string> _addresses;
 
-    /// <param name="settings">Further settings, key=value, which count more than those that all groups have.</param>
-    /// <param name="smallDisk">Megabytes of a filesystem of its own for the last node; 0: it has none. Takes
-    ///     root.</param>
-    /// <param name="roles">What the nodes do.</param>
-    /// <param name="linked">Whether there is a network between them that can be harmed; else they speak to each
-    ///     other directly.</param>
+    /// <param name="settings">Extra <c>key=value</c> settings, which override the common ones.</param>
+    /// <param name="smallDisk">The size of the last node's own disk in megabytes, or 0 for none. Needs root.</param>
+    /// <param name="linked">Whether the nodes connect through links that can be cut, rather than directly.</param>
     public QdbProcesses(
         int count,
         IReadOnlyList<string> settings,
@@ -56,7 +53,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
                         .. linked
                             ? Links.SettingsOf(i).Select(s => $"{s.Key}={s.Value}")
                             : [$"akka.remote.dot-netty.tcp.port={ports[2 * i]}"],
-                        "eos.qdb.reserve=0", // a disk that is filled refuses at once
+                        "eos.qdb.reserve=0", // A full disk rejects writes immediately.
                         "eos.resp.bind=127.0.0.1",
                         $"eos.resp.port={ports[2 * i + 1]}",
                         "eos.http.mgm-port=0",
@@ -75,20 +72,20 @@ internal sealed class QdbProcesses : IAsyncDisposable
 
     public Links Links { get; } = new();
 
-    /// <summary>The address by which others know that node, "host:port".</summary>
+    /// <summary>Returns a node's cluster address as <c>host:port</c>.</summary>
     public string AddressOf(int node) => _addresses[node];
 
-    /// <summary>The secrets of the instance.</summary>
+    /// <summary>The path of the instance's keytab.</summary>
     public string Keytab => _folder.Of("keytab");
 
     public IReadOnlyList<QdbProcess> Nodes { get; }
 
     public IReadOnlyList<int> Ports => [.. Nodes.Select(n => n.Redis)];
 
-    /// <summary>The filesystem of the last node, if it has one of its own.</summary>
+    /// <summary>The last node's separate disk, if it has one.</summary>
     public TinyMount? SmallDisk => _small;
 
-    /// <summary>The number of the node that leads, as most say; -1: none.</summary>
+    /// <summary>Returns the index of the node that a majority reports as leader, or -1 if there is none.</summary>
     public async Task<int> LeaderAsync()
     {
         var said = await Task.WhenAll(
@@ -100,7 +97,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
             : Enumerable.Range(0, Nodes.Count).FirstOrDefault(i => AddressOf(i) == leader.Key, -1);
     }
 
-    /// <summary>Starts all and waits until one leads.</summary>
+    /// <summary>Starts all nodes and waits for a leader.</summary>
     public async Task StartAsync()
     {
         foreach (var node in Nodes)
@@ -108,7 +105,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
         await Eventually.Is(LeaderAsync, leader => leader >= 0, "one of the nodes leads");
     }
 
-    /// <summary>A client that speaks to that node first; as root.</summary>
+    /// <summary>Creates a client that connects to the given node first, as root by default.</summary>
     public EosClient Client(int node, TimeSpan? timeout = null, uint uid = 0) =>
         new(
             ClusterLink.To([AddressOf(node)], Keytab),
@@ -116,7 +113,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
             timeout
         );
 
-    /// <summary>Waits until the gateway of that node itself answers.</summary>
+    /// <summary>Waits until the node's own gateway responds.</summary>
     public Task ServesAsync(int node) =>
         Eventually.Is(
             async () =>
@@ -128,7 +125,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
             $"node{node + 1} serves"
         );
 
-    /// <summary>All links are whole, and all nodes run.</summary>
+    /// <summary>Restores all links, and resumes or restarts all nodes.</summary>
     public void Heal()
     {
         Links.Heal();
@@ -140,8 +137,8 @@ internal sealed class QdbProcesses : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until all follow the same leader and have applied what had been committed anywhere; the nodes' own
-    /// sessions write on meanwhile.
+    /// Waits until all nodes follow the same leader and have applied every entry committed before the call. The nodes'
+    /// own sessions keep writing meanwhile.
     /// </summary>
     public async Task SettleAsync()
     {
@@ -158,10 +155,10 @@ internal sealed class QdbProcesses : IAsyncDisposable
         );
     }
 
-    /// <summary>Compares the digests of all states at one entry of the log; what differs, or null.</summary>
+    /// <summary>Compares the nodes' digests at one log index. Returns the difference, or null.</summary>
     public async Task<string?> DigestFaultAsync()
     {
-        // the nodes' sessions write on, so several looks may be needed until all are seen at the same entry
+        // The nodes' sessions keep writing, so it may take several polls to find all nodes at the same index.
         var seen = await Eventually.Is(
             () => Task.WhenAll(Nodes.Select(n => n.DigestAsync())),
             all => all[0].Applied.Length > 0 && all.All(d => d.Applied == all[0].Applied),
@@ -172,7 +169,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
             : $"the states differ at entry {seen[0].Applied}: {string.Join(", ", seen.Select(d => d.Digest))}";
     }
 
-    /// <summary>Makes that node the leader.</summary>
+    /// <summary>Makes the given node the leader.</summary>
     public Task LeadAsync(int node) =>
         Eventually.Is(
             async () =>

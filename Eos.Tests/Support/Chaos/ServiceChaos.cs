@@ -7,9 +7,9 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// `./eos chaos --services`: users write, change, rename and remove files while nodes and masters are killed, nodes
-/// with disks only are also stopped and cut off, and disks are damaged, filled and emptied. Nobody gives a command. In
-/// the end every acknowledged file is right and has all its copies, and no change has failed while all was well.
+/// <c>./eos chaos --services</c>: users change files while nodes and masters are killed, disk-only nodes are also
+/// paused and partitioned, and disks are damaged, filled and emptied. No administrator intervenes. In the end every
+/// acknowledged file must be intact with all its copies, and no change may have failed outside a fault.
 /// </summary>
 internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
@@ -50,7 +50,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
     private readonly ConcurrentDictionary<string, int> _failures = [];
     private readonly SortedDictionary<string, int> _harms = [];
 
-    /// <summary>Numbers of the harms that are left of this round: none is done twice before all were done.</summary>
+    /// <summary>The indexes of the faults left in this round. Each fault is injected once per round.</summary>
     private readonly List<int> _round = [];
     private volatile string _harm = Calm;
 
@@ -136,7 +136,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         _failures.AddOrUpdate($"{_harm}: {what}: {failure.Why}: {reason}", 1, (_, count) => count + 1);
     }
 
-    /// <summary>One fault at a time: two together may destroy a file, whatever the services do.</summary>
+    /// <summary>Injects one fault at a time, because two together may destroy a file beyond repair.</summary>
     private async Task HarmAsync()
     {
         await LetPassAsync(chance.Next(2, 6));
@@ -164,7 +164,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         _harms[name] = _harms.GetValueOrDefault(name) + 1;
         await run();
         await HealsAsync();
-        await LetPassAsync(2); // what began earlier ends
+        await LetPassAsync(2); // Let operations that began during the fault finish.
         _harm = Calm;
     }
 
@@ -201,7 +201,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
     private async Task CutFromGatewayAsync(int node, bool isLinked) =>
         await CutAsync(node, [await nodes.FindGatewayAsync(node, isLinked)]);
 
-    /// <summary>Its data port stays open.</summary>
+    /// <summary>Cuts a node's cluster links to the given nodes. Its data port stays reachable.</summary>
     private async Task CutAsync(int node, IEnumerable<int> from)
     {
         var others = from.Where(other => other != node).ToList();
@@ -214,7 +214,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         nodes.Links!.Heal();
     }
 
-    /// <summary>For less than the grace time, or for more.</summary>
+    /// <summary>Lets a fault last for a random time that is either below or above the grace time.</summary>
     private Task LastsAsync(string fault)
     {
         var seconds = chance.Next(2) == 0 ? 3 : 25;

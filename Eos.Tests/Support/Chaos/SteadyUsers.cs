@@ -7,8 +7,8 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Users who upload, change in place and read without a pause, and repeat nothing themselves. Each request that fails
-/// is a fault.
+/// Simulated users who continuously upload, update and read files, and never retry. Every failed request counts as a
+/// fault.
 /// </summary>
 internal sealed class SteadyUsers : IAsyncDisposable
 {
@@ -32,16 +32,16 @@ internal sealed class SteadyUsers : IAsyncDisposable
         _client = new EosClient(ClusterLink.To(nodes.Places, nodes[0].Keytab), root, TimeSpan.FromSeconds(60));
     }
 
-    /// <summary>Of root.</summary>
+    /// <summary>A client that acts as root.</summary>
     public EosClient Client => _client;
 
-    /// <summary>What happens to the instance now; faults name it.</summary>
+    /// <summary>The current test phase, which is included in fault messages.</summary>
     public string Phase { get; set; } = "start";
 
-    /// <summary>How often each user has succeeded.</summary>
+    /// <summary>The number of successful requests of each user, as text.</summary>
     public string Counts => string.Join(", ", _done.OrderBy(user => user.Key).Select(u => $"{u.Value} x {u.Key}"));
 
-    /// <param name="alsoByHttp">Two more users come through a load balancer that goes by `/health`.</param>
+    /// <param name="alsoByHttp">Adds two HTTP users behind a load balancer that checks <c>/health</c>.</param>
     public static async Task<SteadyUsers> StartAsync(EosNodes nodes, bool alsoByHttp)
     {
         var users = new SteadyUsers(nodes);
@@ -58,7 +58,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
         return users;
     }
 
-    /// <summary>Returns when every user has ended a request that began after this call.</summary>
+    /// <summary>Waits until every user has completed a request that began after this call.</summary>
     public async Task GoOnAsync()
     {
         var before = _done.ToDictionary();
@@ -68,7 +68,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
         );
     }
 
-    /// <summary>Ends the users, and reads every file that they have stored.</summary>
+    /// <summary>Stops the users and verifies every file that they have stored.</summary>
     /// <returns>The faults.</returns>
     public async Task<string[]> FinishAsync()
     {
@@ -89,7 +89,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
         _balancer.Dispose();
     }
 
-    /// <summary>Several files for changes, so that each pair of nodes has the replicas of one.</summary>
+    /// <summary>Creates several files to update, so that each pair of nodes holds the replicas of one.</summary>
     private async Task PrepareAsync(string user)
     {
         for (var i = 0; i < 6; i++)
@@ -162,7 +162,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
     private static (string Path, int Offset, byte[] Bytes) PlanChange(string user, int turn) =>
         ($"{Top}/{user}-changed-{turn % 6}", turn * 7919 % (FileSize - 1000), HttpFiles.Bytes(turn, 1000));
 
-    /// <summary>The next node whose `/health` says that it wants clients.</summary>
+    /// <summary>Returns the HTTP address of the next node whose <c>/health</c> check succeeds.</summary>
     private async Task<string> ChooseAsync(int turn)
     {
         for (var i = 0; i < _nodes.All.Count; i++)
@@ -176,7 +176,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
             }
             catch (HttpRequestException)
             {
-                // it does not run
+                // The node is down; try the next one.
             }
         }
         throw new InvalidOperationException("no node wants clients");

@@ -69,7 +69,7 @@ internal sealed partial class StoredDamage : IDisposable
         Assert.Equal(0, (await Child.RunAsync("cp", ["-a", from, to])).Code);
     }
 
-    /// <summary>The node may have removed or emptied the file since it was chosen.</summary>
+    /// <summary>Corrupts the file, unless the node has removed or emptied it since it was chosen.</summary>
     private void FlipBits()
     {
         var bytes = File.Exists(_path) ? File.ReadAllBytes(_path) : [];

@@ -4,8 +4,8 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// The client's streams as an interface of the model test. Each line of the input is `read`, `write` or `discard`,
-/// followed by `UID PATH HEX`. Each response is `ok HEX` or `refused TEXT`.
+/// Exposes the client's stream API to the model test. Each input line is <c>read</c>, <c>write</c> or <c>discard</c>,
+/// followed by <c>UID PATH HEX</c>. Each response is <c>ok HEX</c> or <c>refused TEXT</c>.
 /// </summary>
 internal static class StreamServer
 {
@@ -33,7 +33,7 @@ internal static class StreamServer
         }
     }
 
-    /// <summary>The second half first.</summary>
+    /// <summary>Reads a whole file, second half first.</summary>
     private static async Task<byte[]> ReadAsync(EosClient client, string path)
     {
         await using var input = await client.OpenReadAsync(path, CancellationToken.None);
@@ -45,7 +45,7 @@ internal static class StreamServer
         return bytes;
     }
 
-    /// <summary>A file that is discarded is long enough for its transfer to begin.</summary>
+    /// <summary>Commits or discards a new file. A discarded file is padded so that its transfer begins.</summary>
     private static async Task WriteAsync(EosClient client, string path, byte[] bytes, bool commits)
     {
         await using var output = await client.CreateAsync(path);

@@ -5,10 +5,10 @@ using FsCheck.Fluent;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Random commands on small trees while the nodes of a whole instance are killed in turn: in each round, when a third
-/// of its commands has been answered, one node is killed, and at two thirds it is started again; the clients go on
-/// through the others, also with walks that the node led. What was acknowledged holds, each tree is in the end one that
-/// its model allows, and all that the namespace says of itself fits together.
+/// Runs random commands on small trees while the nodes are killed in turn. In each round, one node is killed after a
+/// third of the commands and restarted after two thirds. Clients continue through the other nodes, including tree walks
+/// that the killed node was running. Acknowledged changes must persist, each tree must match its model, and the
+/// namespace must be consistent.
 /// </summary>
 internal sealed class TreeChaos(ulong seed, Action<string> tell)
 {
@@ -17,7 +17,7 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
     private const int Commands = 60;
     private const string Top = "/eos/dev/trees";
 
-    /// <summary>What is wrong; empty if all is well.</summary>
+    /// <summary>Runs the rounds and returns the violations found.</summary>
     public async Task<IReadOnlyList<string>> RunAsync(int rounds)
     {
         await using var nodes = await EosNodes.StartedAsync(Nodes);

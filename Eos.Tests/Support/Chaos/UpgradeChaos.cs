@@ -6,14 +6,14 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// `./eos chaos --upgrade`: three nodes are upgraded as docs/guides/upgrade.md says, while users work.
+/// <c>./eos chaos --upgrade</c>: upgrades three nodes under load, as docs/guides/upgrade.md describes.
 /// </summary>
 internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeChaos.Step step, Action<string> say)
 {
     /// <summary>The node programs before and after the upgrade. They must differ in version or in levels.</summary>
     public sealed record Step(string Older, Levels OlderLevels, string Newer, Levels NewerLevels)
     {
-        /// <summary>The levels are those of release 0.4.0.</summary>
+        /// <summary>Returns the step from the last release, with the levels of 0.4.0, to this build.</summary>
         public static Step FromLastRelease(string program) =>
             new(program, Levels.Parse("messages 1..3, formats 3..5")!, EosProcess.ThisBuild, Levels.OfThisBuild);
 
@@ -31,7 +31,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
 
     private int Level => step.OlderLevels.Messages.Highest;
 
-    /// <returns>The requests that have failed.</returns>
+    /// <returns>The failed requests.</returns>
     public static async Task<string[]> RunAsync(Step step, Action<string> say)
     {
         await using var nodes = await EosNodes.StartedWithProgramAsync(3, step.Older, []);
@@ -73,12 +73,12 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         );
         await users.GoOnAsync();
 
-        // Without a new format, the earlier version can still return after the finish.
+        // Without a format change, a node can still be downgraded after `upgrade finish`.
         if (!ChangesFormat)
             await RestartAsync(2, step.Older);
     }
 
-    /// <summary>The drain waits for an upload that has begun, and no later one is sent to the node.</summary>
+    /// <summary>Checks that a drain waits for an upload in progress and that no new upload goes to the node.</summary>
     private async Task DrainUnderAnUploadAsync(EosProcess node)
     {
         await ExpectAsync($"ns master {node.Name}", "");
@@ -124,7 +124,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await users.GoOnAsync();
     }
 
-    /// <summary>By the mark of the data folder, and without it by the group.</summary>
+    /// <summary>Checks that the data folder's format file, or else the group, rejects a downgrade.</summary>
     private async Task RefuseTheWayBackAsync()
     {
         await nodes[2].StopAsync();

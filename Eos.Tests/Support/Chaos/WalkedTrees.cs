@@ -1,8 +1,8 @@
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Trees that are walked while a node is killed, one by each client, so that some of the walks are led by that node: a
-/// `find` tells everything, each once; an `rm -r` that was cut off is repeated, and leaves nothing.
+/// Walks one tree per client while a node is killed, so that some walks run on that node. <c>find</c> must list every
+/// entry exactly once; an interrupted <c>rm -r</c> is repeated and must leave nothing.
 /// </summary>
 internal sealed class WalkedTrees(IReadOnlyList<CommandLineInProcess> clients, string top)
 {
@@ -24,7 +24,7 @@ internal sealed class WalkedTrees(IReadOnlyList<CommandLineInProcess> clients, s
             }
         );
 
-    /// <summary>Half of the clients find, half remove; what was wrong.</summary>
+    /// <summary>Runs <c>find</c> or <c>rm -r</c> on alternate clients and returns the violations.</summary>
     public async Task<IReadOnlyList<string>> WalkAsync() =>
         [
             .. (

@@ -3,7 +3,7 @@ using PuppeteerSharp;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs Chromium: skipped without it.</summary>
+/// <summary>A test that is skipped unless Chromium is installed.</summary>
 public sealed class ChromiumFactAttribute : FactAttribute
 {
     public ChromiumFactAttribute() => Skip = Child.Missing("needs Chromium (Debian package chromium)", "chromium");
@@ -11,7 +11,7 @@ public sealed class ChromiumFactAttribute : FactAttribute
 
 internal static class Chromium
 {
-    /// <summary>It talks to no other machine.</summary>
+    /// <summary>Launches Chromium with background network access disabled.</summary>
     public static Task<IBrowser> StartAsync()
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
@@ -36,10 +36,10 @@ internal static class Chromium
     }
 }
 
-/// <summary>A page with cookies of its own, used as people do: by the words that they see.</summary>
+/// <summary>A browser tab with its own cookies, which tests operate by visible text, as a user would.</summary>
 internal sealed class BrowserTab : IAsyncDisposable
 {
-    /// <summary>Finds and clicks in one step, because the page may be drawn again at any time.</summary>
+    /// <summary>Finds and clicks an element in one step, because the page may re-render at any time.</summary>
     private const string Click = """
         (label, row) => {
           const top = [...document.querySelectorAll('dialog[open]')].at(-1) ?? document;
@@ -68,7 +68,7 @@ internal sealed class BrowserTab : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>Errors of scripts, and what the content security policy has blocked.</summary>
+    /// <summary>Script errors and content security policy violations.</summary>
     public IEnumerable<string> Faults => _faults;
 
     public static async Task<BrowserTab> OpenAsync(IBrowser browser, string url)
@@ -79,10 +79,10 @@ internal sealed class BrowserTab : IAsyncDisposable
         return tab;
     }
 
-    /// <summary>To another page of the console, without loading it again.</summary>
+    /// <summary>Navigates to another page of the console without reloading.</summary>
     public Task GoAsync(string hash) => Page.EvaluateFunctionAsync("(hash) => { location.hash = hash; }", hash);
 
-    /// <summary>Waits until the text is shown, and gives all that is shown there.</summary>
+    /// <summary>Waits until the text is shown, and returns the full text of the selected elements.</summary>
     public Task<string> SeesAsync(string text, string selector = "body") =>
         Eventually.Is(
             () => TextOfAsync(selector),
@@ -96,8 +96,8 @@ internal sealed class BrowserTab : IAsyncDisposable
             selector
         );
 
-    /// <summary>A button or link; of the dialog, if one is open.</summary>
-    /// <param name="row">A text in its row.</param>
+    /// <summary>Clicks a button or link, within the dialog if one is open.</summary>
+    /// <param name="row">Text that identifies the row of the element.</param>
     public Task ClickAsync(string label, string row = "") =>
         Eventually.Is(
             () => Page.EvaluateFunctionAsync<string>(Click, label, row),
@@ -105,7 +105,7 @@ internal sealed class BrowserTab : IAsyncDisposable
             $"'{label}' is offered"
         );
 
-    /// <summary>Fills the open dialog, sends it with Enter, and gives the command that it has shown.</summary>
+    /// <summary>Fills in the open dialog, submits it with Enter, and returns the command that it displayed.</summary>
     public async Task<string> SubmitAsync(params (string Field, string Text)[] fields)
     {
         foreach (var (field, text) in fields)
@@ -123,7 +123,7 @@ internal sealed class BrowserTab : IAsyncDisposable
         return command;
     }
 
-    /// <summary>The page gets these records of a route, in place of the node's.</summary>
+    /// <summary>Mocks an API route, so that the page receives the given records instead of the node's.</summary>
     public Task PretendAsync(string route, IEnumerable<object> records) =>
         Page.EvaluateFunctionAsync(
             """

@@ -6,10 +6,10 @@ using Eos.Client;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// The command line within this process, over one connection: what it does is the same as in a program of its own, and
-/// some hundred starts of that would cost minutes.
+/// Runs the command line client in the test process, over one connection. It behaves like the real program, which would
+/// take minutes to start hundreds of times.
 /// </summary>
-/// <param name="timeout">So long a command waits for an answer; null: a minute.</param>
+/// <param name="timeout">The response timeout of a command, or null for one minute.</param>
 internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout = null) : IAsyncDisposable
 {
     private readonly GatewayLink _link = link;
@@ -27,7 +27,7 @@ internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout =
             terminal,
             options => new EosClient(_link, options.Claim, timeout ?? TimeSpan.FromSeconds(60)),
             Names.OfThisMachine
-        ); // not disposed: the link is everybody's
+        ); // Not disposed, because all sessions share the link.
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(
             ["-b", .. args],
             inShell: false,
@@ -37,8 +37,7 @@ internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout =
     }
 
     /// <summary>
-    /// Compares everything that the namespace says of itself, again and again until nothing differs: sums come up some
-    /// time after the last change.
+    /// Repeats <c>ns check</c> until it finds no differences. Totals take some time to propagate after a change.
     /// </summary>
     public Task SettlesWithoutDifferencesAsync() =>
         Eventually.Is(() => RunAsync(["ns", "check"]), checks => checks.Code == 0, "ns check finds no differences");

@@ -1,12 +1,12 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs curl: skipped without it.</summary>
+/// <summary>A test that is skipped unless curl is installed.</summary>
 public sealed class CurlFactAttribute : FactAttribute
 {
     public CurlFactAttribute() => Skip = Curl.Missing;
 }
 
-/// <summary>As <see cref="CurlFactAttribute"/>, for several cases.</summary>
+/// <summary>A theory that is skipped unless curl is installed.</summary>
 public sealed class CurlTheoryAttribute : TheoryAttribute
 {
     public CurlTheoryAttribute() => Skip = Curl.Missing;
@@ -14,6 +14,6 @@ public sealed class CurlTheoryAttribute : TheoryAttribute
 
 internal static class Curl
 {
-    /// <summary>Why curl cannot be used; null if it can, or must.</summary>
+    /// <summary>The reason to skip tests that need curl, or null if curl is installed.</summary>
     public static string? Missing => Child.Missing("needs curl", "curl");
 }

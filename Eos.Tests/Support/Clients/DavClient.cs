@@ -3,23 +3,23 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What a request of WebDAV was answered.</summary>
+/// <summary>The response to a WebDAV request.</summary>
 internal sealed record DavAnswer(int Status, string Body, ILookup<string, string> Headers)
 {
     public XElement Xml => XElement.Parse(Body);
 
-    /// <summary>The header that submits the lock of this answer.</summary>
+    /// <summary>The <c>If</c> header that submits this response's lock token.</summary>
     public string If => $"If: ({Headers["Lock-Token"].Single()})";
 
     public IEnumerable<string> Values(string name) => Xml.Descendants(XName.Get(name, "DAV:")).Select(one => one.Value);
 }
 
-/// <summary>Single requests to a port, for paths below `/eos/dev`. It follows no redirection.</summary>
+/// <summary>Sends single WebDAV requests for paths under <c>/eos/dev</c>. Does not follow redirects.</summary>
 internal sealed class DavClient(string place) : IDisposable
 {
     private readonly HttpClient _http = DirectHttp.Client(TimeSpan.FromSeconds(60));
 
-    /// <param name="headers">Each as `Name: value`.</param>
+    /// <param name="headers">Headers in the form <c>Name: value</c>.</param>
     public async Task<DavAnswer> SendAsync(string method, string path, string? body = null, params string[] headers)
     {
         using var request = new HttpRequestMessage(
@@ -41,7 +41,7 @@ internal sealed class DavClient(string place) : IDisposable
         );
     }
 
-    /// <summary>The same, and fails the test unless the answer has that status.</summary>
+    /// <summary>Sends a request and asserts that the response has the given status.</summary>
     public async Task<DavAnswer> MustAsync(
         int status,
         string method,
@@ -66,7 +66,7 @@ internal sealed class DavClient(string place) : IDisposable
 
     public async Task<string> ReadAsync(string path) => (await MustAsync(200, "GET", path)).Body;
 
-    /// <summary>The names in a directory, with a slash after directories.</summary>
+    /// <summary>Returns the names in a directory, with a trailing slash for subdirectories.</summary>
     public async Task<IEnumerable<string>> ListAsync(string path) =>
         (await MustAsync(207, "PROPFIND", path, null, "Depth: 1"))
             .Xml.Elements()

@@ -7,15 +7,14 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What a node answered: the status, the errno's header and the body as text.</summary>
+/// <summary>A node's HTTP response: the status, the errno header and the body as text.</summary>
 internal sealed record HttpAnswer(HttpStatusCode Status, string? Errno, string Text);
 
-/// <summary>A file as a listing in JSON shows it.</summary>
+/// <summary>A file in a JSON directory listing.</summary>
 internal sealed record ListedFile(string Name, FileId Id, long Size, string Checksum);
 
 /// <summary>
-/// Files of a node by HTTP, as any client would use them: the redirect is followed by hand, so that a body is sent
-/// once.
+/// Accesses a node's files over HTTP. Redirects are followed manually, so that a body is sent only once.
 /// </summary>
 internal sealed class HttpFiles : IDisposable
 {
@@ -24,7 +23,7 @@ internal sealed class HttpFiles : IDisposable
         Timeout = TimeSpan.FromMinutes(10),
     };
 
-    /// <summary>Bytes that follow from a number.</summary>
+    /// <summary>Returns pseudo-random bytes determined by a seed.</summary>
     public static byte[] Bytes(int seed, int length)
     {
         var bytes = new byte[length];
@@ -34,8 +33,8 @@ internal sealed class HttpFiles : IDisposable
 
     public static string Sum(byte[] bytes) => Convert.ToHexString(SHA256.HashData(bytes));
 
-    /// <summary>PUT at the namespace port and then where it points.</summary>
-    /// <param name="announced">With a Content-Length; else in chunks.</param>
+    /// <summary>Sends a PUT to the namespace port and follows the redirect.</summary>
+    /// <param name="announced">Whether to send a Content-Length rather than use chunked encoding.</param>
     public async Task<HttpAnswer> PutAsync(
         string node,
         string path,
@@ -59,14 +58,14 @@ internal sealed class HttpFiles : IDisposable
         bool onlyNew = false
     ) => PutAsync(node, path, () => new ByteArrayContent(bytes), announced, onlyNew);
 
-    /// <summary>Writes pieces of a file at their offsets, all in one change.</summary>
+    /// <summary>Writes pieces of a file at their offsets in a single update, and returns the status.</summary>
     public async Task<HttpStatusCode> ChangeAsync(
         string node,
         string path,
         params (long Offset, byte[] Bytes)[] pieces
     ) => (await PatchAsync(node, path, pieces)).Status;
 
-    /// <summary>The same with the whole answer.</summary>
+    /// <summary>Writes pieces of a file at their offsets in a single update, and returns the whole response.</summary>
     public async Task<HttpAnswer> PatchAsync(string node, string path, params (long Offset, byte[] Bytes)[] pieces)
     {
         var body = new MemoryStream();
@@ -87,7 +86,7 @@ internal sealed class HttpFiles : IDisposable
         }
     }
 
-    /// <summary>The whole file, by the redirect.</summary>
+    /// <summary>Requests a whole file and follows the redirect.</summary>
     public async Task<HttpResponseMessage> GetAsync(string node, string path)
     {
         using var first = await _client.GetAsync($"http://{node}{path}");
@@ -95,7 +94,7 @@ internal sealed class HttpFiles : IDisposable
         return await _client.GetAsync(first.Headers.Location!, HttpCompletionOption.ResponseHeadersRead);
     }
 
-    /// <summary>What to ask of the data port for the file: path and query.</summary>
+    /// <summary>Returns the path and query of the data port URL to which a GET is redirected.</summary>
     public async Task<string> RedirectAsync(string node, string path)
     {
         using var first = await _client.GetAsync($"http://{node}{path}");
@@ -112,7 +111,7 @@ internal sealed class HttpFiles : IDisposable
     public async Task<HttpAnswer> DeleteAsync(string node, string path) =>
         await Read(await _client.DeleteAsync($"http://{node}{path}"));
 
-    /// <summary>The files of a directory.</summary>
+    /// <summary>Lists the files in a directory.</summary>
     public async Task<IReadOnlyList<ListedFile>> ListAsync(string node, string path)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{node}{path}/")
@@ -136,7 +135,7 @@ internal sealed class HttpFiles : IDisposable
         ];
     }
 
-    /// <summary>What `/health` says: its code, the node's state, and that of the member of the group.</summary>
+    /// <summary>Returns the status code, the node state and the qdb state that <c>/health</c> reports.</summary>
     public async Task<string> HealthAsync(string node)
     {
         using var answer = await _client.GetAsync($"http://{node}/health");

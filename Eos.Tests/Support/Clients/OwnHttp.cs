@@ -2,11 +2,11 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>HTTP clients of tests: they speak to servers of their own, past any proxy.</summary>
+/// <summary>Creates HTTP clients that connect directly to the tests' own servers, bypassing any proxy.</summary>
 internal static class OwnHttp
 {
-    /// <param name="at">What relative URLs begin with.</param>
-    /// <param name="follows">Redirects.</param>
+    /// <param name="at">The base address for relative URLs.</param>
+    /// <param name="follows">Whether to follow redirects.</param>
     public static HttpClient Client(string? at = null, bool follows = true)
     {
         var handler = DirectHttp.Handler(Eventually.Timeout);

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A client that says exactly what a test wants it to say, also nonsense.</summary>
+/// <summary>An HTTP client that sends raw bytes, including malformed requests.</summary>
 public sealed class RawHttp : IDisposable
 {
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
@@ -23,7 +23,7 @@ public sealed class RawHttp : IDisposable
 
     public async Task SendAsync(byte[] bytes) => await _socket.SendAsync(bytes);
 
-    /// <summary>Everything until the server closes, or until <paramref name="enough"/> is in it.</summary>
+    /// <summary>Reads until the server closes or <paramref name="enough"/> has been received.</summary>
     public async Task<string> ReadAsync(string? enough = null)
     {
         var text = new StringBuilder();
@@ -49,10 +49,10 @@ public sealed class RawHttp : IDisposable
         return text.ToString();
     }
 
-    /// <summary>No more will be sent, politely.</summary>
+    /// <summary>Shuts down the sending side of the connection gracefully.</summary>
     public void Finish() => _socket.Shutdown(SocketShutdown.Send);
 
-    /// <summary>As if the process had been killed: a reset.</summary>
+    /// <summary>Resets the connection, as if the process had been killed.</summary>
     public void Die()
     {
         _socket.LingerState = new LingerOption(true, 0);

@@ -7,8 +7,8 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>One answer of a server that speaks `root://`.</summary>
-/// <param name="Data">What the body's length does not count.</param>
+/// <summary>A response from a <c>root://</c> server.</summary>
+/// <param name="Data">The trailing data that is not included in the body length.</param>
 internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[] Data)
 {
     public const int Ok = 0,
@@ -20,15 +20,15 @@ internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[]
         WaitResponse = 4006,
         StatusOf = 4007;
 
-    /// <summary>The number of an error, or the port of a redirect.</summary>
+    /// <summary>The error number, or the port of a redirect.</summary>
     public int Number => BinaryPrimitives.ReadInt32BigEndian(Body);
 
     public string Text => Encoding.UTF8.GetString(Body).TrimEnd('\0');
 
-    /// <summary>Behind the number.</summary>
+    /// <summary>The text that follows the error number or port.</summary>
     public string WholeMessage => Encoding.UTF8.GetString(Body.AsSpan(4)).TrimEnd('\0');
 
-    /// <summary>The same without the C library's words at the end of an error.</summary>
+    /// <summary>The message without the trailing <c>strerror</c> text.</summary>
     public string Message =>
         Enum.GetValues<Errno>()
             .Select(errno => $"; {errno.Text().ToLowerInvariant()}")
@@ -38,7 +38,7 @@ internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[]
             ? WholeMessage[..^args.Length]
             : WholeMessage;
 
-    /// <summary>The delayed answer that an "attention" holds.</summary>
+    /// <summary>The deferred response contained in an attention message.</summary>
     public RootAnswer Inner =>
         new(
             BinaryPrimitives.ReadUInt16BigEndian(Body.AsSpan(8)),
@@ -48,7 +48,7 @@ internal sealed record RootAnswer(ushort Stream, int Status, byte[] Body, byte[]
         );
 }
 
-/// <summary>A client of `root://` that says what a test wants, and reads answers one by one.</summary>
+/// <summary>A low-level <c>root://</c> client that sends any request and reads responses one by one.</summary>
 internal sealed class RootClient : IDisposable
 {
     private const int Auth = 3000,
@@ -59,13 +59,13 @@ internal sealed class RootClient : IDisposable
     private readonly TcpClient _tcp = new() { NoDelay = true };
     private SslStream? _secure;
 
-    /// <summary>Of the session, once it has logged in.</summary>
+    /// <summary>The session id, set at login.</summary>
     public byte[] Id { get; private set; } = [];
 
-    /// <summary>How one may authenticate.</summary>
+    /// <summary>The authentication methods that the server offers.</summary>
     public string Ways { get; private set; } = "";
 
-    /// <summary>This end of the connection.</summary>
+    /// <summary>The local endpoint of the connection.</summary>
     public IPEndPoint Here => (IPEndPoint)_tcp.Client.LocalEndPoint!;
 
     private Stream Wire => _secure ?? (Stream)_tcp.GetStream();
@@ -77,9 +77,9 @@ internal sealed class RootClient : IDisposable
         return client;
     }
 
-    /// <summary>Connects, shakes hands and logs in, as clients do.</summary>
-    /// <param name="isSecure">As clients of `roots://`.</param>
-    /// <param name="told">What the login says of the program.</param>
+    /// <summary>Connects, performs the handshake and logs in, like a real client.</summary>
+    /// <param name="isSecure">Whether to use TLS, as for <c>roots://</c>.</param>
+    /// <param name="told">The program information to send with the login.</param>
     public static async Task<RootClient> OpenedAsync(int port, bool isSecure = false, string told = "xrd.appname=test")
     {
         var client = await ConnectAsync(port);
@@ -102,8 +102,8 @@ internal sealed class RootClient : IDisposable
         return client;
     }
 
-    /// <summary>The bytes of a request on stream 1.</summary>
-    /// <param name="parameters">Hexadecimal; the rest of the 16 bytes are zero.</param>
+    /// <summary>Encodes a request on stream 1.</summary>
+    /// <param name="parameters">The parameter bytes in hexadecimal; padded with zeros to 16 bytes.</param>
     public static byte[] Request(int code, string parameters = "", byte[]? payload = null, int? length = null)
     {
         var bytes = new byte[24 + (payload?.Length ?? 0)];
@@ -139,7 +139,7 @@ internal sealed class RootClient : IDisposable
         return new RootAnswer(BinaryPrimitives.ReadUInt16BigEndian(head), status, body, data);
     }
 
-    /// <summary>Whether the server closes the connection without a further word.</summary>
+    /// <summary>Checks whether the server closes the connection without sending more data.</summary>
     public async Task<bool> IsClosedAsync()
     {
         using var limit = new CancellationTokenSource(Limit);

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>AWS's client for .NET with the key of a user, which does not repeat its requests.</summary>
+/// <summary>The AWS SDK's S3 client with a user's key and with retries disabled.</summary>
 internal sealed class S3User(string place, AWSCredentials key)
     : AmazonS3Client(
         key,
@@ -65,8 +65,8 @@ internal sealed class S3User(string place, AWSCredentials key)
     public async Task<IEnumerable<string>> KeysAsync(string bucket) =>
         (await ListObjectsV2Async(new() { BucketName = bucket })).S3Objects?.Select(one => one.Key) ?? [];
 
-    /// <summary>Stores the parts, the last one first.</summary>
-    /// <returns>What completes the upload.</returns>
+    /// <summary>Uploads the parts in reverse order.</summary>
+    /// <returns>The request that completes the upload.</returns>
     public async Task<CompleteMultipartUploadRequest> PutPartsAsync(
         string bucket,
         string name,

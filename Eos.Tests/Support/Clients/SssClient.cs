@@ -11,14 +11,14 @@ using Org.BouncyCastle.Crypto.Parameters;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Makes credentials of `sss` as XRootD's clients do.</summary>
+/// <summary>Creates <c>sss</c> credentials as XRootD clients do.</summary>
 internal sealed record SssClient(long Number, string Secret)
 {
-    /// <summary>As a line of a keytab has it.</summary>
+    /// <summary>Formats the key as a keytab line.</summary>
     public string Line(string name, string user, long expires = 0) =>
         $"0 u:{user} g:anygroup n:{name} N:{Number} c:1700000000 e:{expires} f:0 k:{Secret}";
 
-    /// <param name="items">Type and text: 1 is the name, 5 an endorsement, 32 a host.</param>
+    /// <param name="items">Pairs of type and text. Type 1 is the name, 5 an endorsement, and 32 a host.</param>
     public byte[] Prove(Instant now, params (byte Type, string Text)[] items)
     {
         const long firstSecond = 1_222_183_880;
@@ -34,7 +34,7 @@ internal sealed record SssClient(long Number, string Secret)
         return [.. "sss\0\0\0\0"u8, (byte)'0', .. BigEndian(8, Number), .. cipher.DoFinal(plain.ToArray())];
     }
 
-    /// <summary>Writes a keytab that only its owner may use, unless told otherwise.</summary>
+    /// <summary>Writes a keytab, by default accessible only to its owner.</summary>
     public static void WriteKeytab(
         string path,
         string text,
@@ -47,7 +47,7 @@ internal sealed record SssClient(long Number, string Secret)
             File.SetUnixFileMode(path, mode);
     }
 
-    /// <summary>How clients write where they are.</summary>
+    /// <summary>Returns the host item for a client address, in the format of XRootD clients.</summary>
     public static (byte, string) At(IPEndPoint place) => (32, $"[::ffff:{place.Address.MapToIPv4()}]:{place.Port}");
 
     private static byte[] BigEndian(int length, long number)

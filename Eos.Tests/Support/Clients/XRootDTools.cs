@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs xrdcp and xrdfs: skipped without them.</summary>
+/// <summary>A test that is skipped unless xrdcp and xrdfs are installed.</summary>
 public sealed class XRootDFactAttribute : FactAttribute
 {
     public XRootDFactAttribute() => Skip = Missing;
@@ -15,11 +15,11 @@ public sealed class XRootDTheoryAttribute : TheoryAttribute
     public XRootDTheoryAttribute() => Skip = XRootDFactAttribute.Missing;
 }
 
-/// <summary>XRootD's own programs, as users have them, against one node.</summary>
-/// <param name="more">What they find in their environment besides.</param>
+/// <summary>Runs the standard XRootD client programs against one node.</summary>
+/// <param name="more">Extra environment variables.</param>
 internal sealed class XRootDTools(string place, params (string, string?)[] more)
 {
-    /// <summary>They try for two minutes by default.</summary>
+    /// <summary>The programs' environment. It limits connection retries, which last two minutes by default.</summary>
     private readonly (string, string?)[] _environment =
     [
         ("XRD_CONNECTIONWINDOW", "30"),
@@ -28,7 +28,7 @@ internal sealed class XRootDTools(string place, params (string, string?)[] more)
         .. more,
     ];
 
-    /// <summary>Uploads a file, and downloads it, by several connections; the user whose it then is.</summary>
+    /// <summary>Uploads and downloads a file over several connections, and returns the file's owner.</summary>
     public static async Task<string> UploadAsync(EosProcess node, string name, params (string, string?)[] environment)
     {
         var tools = new XRootDTools(node.Status.Values["root"], environment);
@@ -46,7 +46,7 @@ internal sealed class XRootDTools(string place, params (string, string?)[] more)
 
     public string Url(string path) => $"root://{place}/{path}";
 
-    /// <summary>Copies, and fails the test if that fails.</summary>
+    /// <summary>Runs xrdcp and asserts that it succeeds.</summary>
     public async Task CopyAsync(params string[] args)
     {
         var outcome = await Child.RunAsync("xrdcp", ["--nopbar", .. args], _environment);
@@ -59,7 +59,7 @@ internal sealed class XRootDTools(string place, params (string, string?)[] more)
     public Task<Outcome> TryCopyAsync(params string[] args) =>
         Child.RunAsync("xrdcp", ["--nopbar", .. args], _environment);
 
-    /// <summary>What xrdfs prints: its answer, or the number of the server's error in brackets.</summary>
+    /// <summary>Runs xrdfs and returns its output or, on failure, the server's error number in brackets.</summary>
     public async Task<string> AskAsync(params string[] args)
     {
         var outcome = await Child.RunAsync("xrdfs", [place, .. args], _environment);

@@ -3,12 +3,12 @@ using Eos.Fst;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Compares what lies below a filesystem with what a listing says: for each file an item, or its bytes, its record and
-/// perhaps the checksums of its pages, and nothing else.
+/// Compares a filesystem's contents with a listing. Each file must have either a pack item, or a data file, a record
+/// and optionally page checksums. Nothing else may exist.
 /// </summary>
 internal static class DiskConsistency
 {
-    /// <summary>The differences; none is an empty text.</summary>
+    /// <summary>Returns the differences, one per line, or an empty string if there are none.</summary>
     public static string Differences(string filesystem, IEnumerable<ListedFile> listed)
     {
         try

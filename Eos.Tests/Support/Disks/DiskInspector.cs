@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Looks at a disk that a node may be using, and changes nothing. It does not read the index.</summary>
+/// <summary>Gives read-only access to a disk that a node may be using. Does not read the index.</summary>
 internal static class DiskInspector
 {
-    /// <summary>It shows the packs as they are at its first use.</summary>
+    /// <summary>Opens a view of a disk that shows the packs as they are when the view is first used.</summary>
     public static PackedDisk Of(string root, IVolume? volume = null) =>
         new(
             new FolderDisk(root) { Volume = new Unindexed(volume ?? LocalVolume.Instance) },
@@ -14,10 +14,10 @@ internal static class DiskInspector
             PackLimits.Default
         );
 
-    /// <summary>Its filesystems store each small file as an ordinary one, which a test can reach.</summary>
+    /// <summary>Makes the node store small files as ordinary files, which tests can access directly.</summary>
     public static EosHandles WithoutPacks(this EosHandles node) => node with { Format = () => Levels.OfPacks - 1 };
 
-    /// <summary>The bytes of a kept replica or stripe, whatever they are; null: there is none.</summary>
+    /// <summary>Returns the unverified bytes of a committed replica or stripe, or null if there is none.</summary>
     public static byte[]? BytesOf(string root, FileId file)
     {
         IDisk disk = Of(root);
@@ -33,12 +33,12 @@ internal static class DiskInspector
         }
         catch (DiskFault)
         {
-            return null; // it was moved or removed meanwhile
+            return null; // The copy was moved or removed concurrently.
         }
     }
 
-    /// <summary>Changes a byte of an item, unknown to its server.</summary>
-    /// <param name="at">Counted from the first of its bytes; the head lies before that.</param>
+    /// <summary>Corrupts one byte of a pack item, bypassing its server.</summary>
+    /// <param name="at">The offset within the item's data. Negative offsets address its header.</param>
     public static void Damage(PackedDisk disk, FileId file, int at)
     {
         var (path, place) = disk.Locate(file)!.Value;

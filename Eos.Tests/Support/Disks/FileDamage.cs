@@ -14,8 +14,8 @@ internal static class FileDamage
         RandomAccess.Write(file, one, offset);
     }
 
-    /// <summary>Flips a bit in each occurrence of a text, and returns how many there were.</summary>
-    /// <param name="back">Which byte, counted from the end.</param>
+    /// <summary>Flips a bit in each occurrence of a text, and returns the number of occurrences.</summary>
+    /// <param name="back">The byte to change, counted from the end of the text.</param>
     public static int FlipText(string path, string text, int back = 1)
     {
         var bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];

@@ -6,7 +6,7 @@ using static Eos.Fst.FilesystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A filesystem's rules, driven step by step as its actor does, with the effects kept for the test to look at.
+/// Drives a filesystem's rules step by step, as its actor does, and returns the effects for inspection.
 /// </summary>
 public sealed class FilesystemCase
 {
@@ -49,7 +49,7 @@ public sealed class FilesystemCase
         return c;
     }
 
-    /// <summary>As after a restart: only what was stored is known.</summary>
+    /// <summary>Rebuilds the state from stored events only, as after a restart.</summary>
     public static FilesystemCase Recovered(IEnumerable<IEvent> stored)
     {
         var c = new FilesystemCase();
@@ -75,7 +75,7 @@ public sealed class FilesystemCase
     public Refusal Refused(Capability capability) =>
         Assert.IsType<NotBegun>(Only<FilesystemEffect.Reply>(new Begin(capability)).Message).Refusal;
 
-    /// <summary>The head refuses a write with EROFS, and tells the directory that its open is over.</summary>
+    /// <summary>Asserts that the head rejects a write with EROFS and abandons the open at the directory.</summary>
     public void RefusesAndAbandons(Capability capability)
     {
         var effects = Take(new Begin(capability));

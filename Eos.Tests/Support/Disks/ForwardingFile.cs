@@ -2,7 +2,7 @@ using Eos.Fst;
 
 namespace Eos.Tests.Support;
 
-/// <summary>An open file of another volume, of which a test changes some calls.</summary>
+/// <summary>Forwards calls to an open file of another volume. Tests override individual methods.</summary>
 internal abstract class ForwardingFile(IVolumeFile real) : IVolumeFile
 {
     public long Length => real.Length;

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Another volume, of which a test changes some calls.</summary>
+/// <summary>Forwards calls to another volume. Tests override individual methods.</summary>
 internal abstract class ForwardingVolume(IVolume real) : IVolume
 {
     public Guid Boot => real.Boot;

@@ -11,9 +11,9 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Events, manifests and pages of directories in memory, as bytes, with a fuse: after so many operations it burns, and
-/// from then on nothing is done and nothing answered, as when a process dies. Whether the operation at which it burns
-/// still happens is chance.
+/// An in-memory store for the serialized events, manifests and pages of directories that simulates a crash. After a set
+/// number of operations its fuse burns, and nothing more is executed or acknowledged. The operation that burns the fuse
+/// may or may not take effect.
 /// </summary>
 public sealed class FusedDisk(Random random)
 {
@@ -35,16 +35,16 @@ public sealed class FusedDisk(Random random)
     public SortedDictionary<long, object> Manifests { get; } = [];
     public SortedDictionary<ulong, ReadOnlyMemory<byte>> Pages { get; } = [];
 
-    /// <summary>Done when the fuse burns.</summary>
+    /// <summary>Completes when the simulated crash occurs.</summary>
     public Task Burnt => _burnt.Task;
 
     public static FusedDisk Of(ActorSystem system) =>
         Disks.TryGetValue(system, out var disk) ? disk : throw new InvalidOperationException("no disk");
 
-    /// <summary>Is from now on what the plugins of the system use.</summary>
+    /// <summary>Makes the actor system's persistence plugins use this disk.</summary>
     public void In(ActorSystem system) => Disks.AddOrUpdate(system, this);
 
-    /// <summary>The process starts again, to die after so many operations.</summary>
+    /// <summary>Simulates a restart, with the next crash after the given number of operations.</summary>
     public void Restart(int operations)
     {
         lock (_gate)
@@ -54,7 +54,7 @@ public sealed class FusedDisk(Random random)
             );
     }
 
-    /// <summary>Does it, and says whether it may be answered.</summary>
+    /// <summary>Runs an operation unless the disk has crashed. Returns whether it may be acknowledged.</summary>
     public bool Do(Action operation)
     {
         lock (_gate)
@@ -70,7 +70,7 @@ public sealed class FusedDisk(Random random)
         }
     }
 
-    /// <summary>Pages that manifests name, and those that are there.</summary>
+    /// <summary>Returns the keys of the pages that manifests refer to, and of the pages that are stored.</summary>
     public (ImmutableHashSet<ulong> Named, ImmutableHashSet<ulong> Stored) Snapshot()
     {
         lock (_gate)
@@ -84,7 +84,7 @@ public sealed class FusedDisk(Random random)
         }
     }
 
-    /// <summary>The task of something that was done, or of what will never be.</summary>
+    /// <summary>Returns a completed task if acknowledged, or else a task that never completes.</summary>
     public Task<T> Done<T>(bool answered, T result) =>
         answered ? Task.FromResult(result) : new TaskCompletionSource<T>().Task;
 
@@ -95,7 +95,7 @@ public sealed class FusedDisk(Random random)
     }
 }
 
-/// <summary>Events on the fused disk.</summary>
+/// <summary>A journal that stores events on a <see cref="FusedDisk"/>.</summary>
 public sealed class FusedJournal : WriteJournalBase
 {
     protected override bool Receive(object message)
@@ -161,7 +161,7 @@ public sealed class FusedJournal : WriteJournalBase
     }
 }
 
-/// <summary>Manifests on the fused disk.</summary>
+/// <summary>A snapshot store that keeps manifests on a <see cref="FusedDisk"/>.</summary>
 public sealed class FusedSnapshots : SnapshotStore
 {
     protected override Task<SelectedSnapshot> LoadAsync(
@@ -207,7 +207,7 @@ public sealed class FusedSnapshots : SnapshotStore
     }
 }
 
-/// <summary>Pages on the fused disk; each is an operation of its own.</summary>
+/// <summary>A page store on a <see cref="FusedDisk"/>. Each page written or dropped counts as one operation.</summary>
 public sealed class FusedPages(ActorSystem system) : IPageStore
 {
     public int Reads { get; private set; }

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A disk with small packs in a real folder, and what a namespace would know of its files.</summary>
+/// <summary>A test fixture: a disk with small packs in a real folder, and the expected contents of its files.</summary>
 internal sealed class PackBench : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -34,7 +34,7 @@ internal sealed class PackBench : IDisposable
         Sweep();
     }
 
-    /// <summary>Starts as after a clean stop, which needs no sweep.</summary>
+    /// <summary>Starts the disk without a sweep, as after a clean shutdown.</summary>
     public void Attach()
     {
         Stop();
@@ -47,7 +47,7 @@ internal sealed class PackBench : IDisposable
 
     public void Stop() => _disk?.Dispose();
 
-    /// <summary>Stores a new file, or other bytes of a file as a conversion does.</summary>
+    /// <summary>Stores a new file, or replaces a file's contents as a conversion does.</summary>
     public void Store(int size, FileId? replaced = null)
     {
         var open = new OpenId(new OpId(default, ++_opens));
@@ -62,7 +62,7 @@ internal sealed class PackBench : IDisposable
         _files[file] = (open, bytes);
     }
 
-    /// <summary>Changes a file in place, which makes an ordinary file of its item.</summary>
+    /// <summary>Appends a byte in place, which turns the file's pack item into an ordinary file.</summary>
     public void Append(FileId file)
     {
         var (basis, before) = _files[file];
@@ -92,8 +92,8 @@ internal sealed class PackBench : IDisposable
             _files.Remove(file);
     }
 
-    /// <summary>Runs the upkeep. A damaged index makes the filesystem boot again, as its actor would.</summary>
-    /// <returns>How often it has.</returns>
+    /// <summary>Runs disk maintenance. A damaged index reboots the filesystem, as its actor would.</summary>
+    /// <returns>The number of reboots.</returns>
     public int Tend(int turns)
     {
         var reboots = 0;
@@ -109,7 +109,7 @@ internal sealed class PackBench : IDisposable
         return reboots;
     }
 
-    /// <summary>The files whose present bytes lie intact on the disk so many times, in any form.</summary>
+    /// <summary>Returns the files whose count of intact current copies, packed or not, is accepted.</summary>
     public List<FileId> FindFiles(Func<int, bool> intactCopies)
     {
         var folder = new FolderDisk(_folder.Path);
@@ -123,7 +123,7 @@ internal sealed class PackBench : IDisposable
         );
     }
 
-    /// <summary>The namespace no longer counts these files, and the disk is not told.</summary>
+    /// <summary>Removes files from the expected state without deleting them from the disk.</summary>
     public void Forget(List<FileId> files) => files.ForEach(file => _files.Remove(file));
 
     public void CheckFile(FileId file)
@@ -149,7 +149,7 @@ internal sealed class PackBench : IDisposable
         Sweep();
     }
 
-    /// <summary>Settles what the sweep would ask directories about.</summary>
+    /// <summary>Keeps or discards complete uploads, as the sweep would after querying their directories.</summary>
     private void Sweep()
     {
         foreach (var record in Disk.Survey().SelectMany(folder => folder.Complete).ToList())
@@ -159,7 +159,7 @@ internal sealed class PackBench : IDisposable
                 Disk.Discard(record.File, record.Open);
     }
 
-    /// <summary>No power is cut here, and syncs would take most of the time.</summary>
+    /// <summary>A volume that skips syncs, which are slow and not needed without power cuts.</summary>
     public class Unsynced() : ForwardingVolume(LocalVolume.Instance)
     {
         public override IVolumeFile Open(

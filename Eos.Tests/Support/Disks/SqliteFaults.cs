@@ -5,14 +5,14 @@ using System.Runtime.InteropServices;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Makes fsyncs of one SQLite database in this process fail, those of its write-ahead file included. SQLite's own way
-/// to the file system is changed for that: what it opens for this database gets another function to sync with.
+/// Makes fsyncs of one SQLite database in this process fail, including those of its write-ahead log. It patches
+/// SQLite's VFS, so that the files opened for this database get a different sync function.
 /// </summary>
 internal sealed unsafe partial class SqliteFaults : IDisposable
 {
     private const int SyncFailed = 1034; // SQLITE_IOERR_FSYNC
-    private const int OpenFunction = 40; // where it stands in sqlite3_vfs
-    private const int SyncFunction = 40; // where it stands in sqlite3_io_methods
+    private const int OpenFunction = 40; // offset in sqlite3_vfs
+    private const int SyncFunction = 40; // offset in sqlite3_io_methods
     private const int MethodsSize = 152;
 
     private static readonly ConcurrentDictionary<string, SqliteFaults> Watched = new(StringComparer.Ordinal);
@@ -31,13 +31,13 @@ internal sealed unsafe partial class SqliteFaults : IDisposable
         *open = (nint)(delegate* unmanaged[Cdecl]<nint, byte*, nint*, int, int*, int>)&Open;
     }
 
-    /// <summary>To be made before the database is opened.</summary>
+    /// <summary>Must be called before the database is opened.</summary>
     public SqliteFaults(string database) => Watched[_database = database] = this;
 
-    /// <summary>Called on the thread of each fsync, before it.</summary>
+    /// <summary>Called before each fsync, on its thread.</summary>
     public Action Syncing { get; set; } = () => { };
 
-    /// <summary>So many fsyncs that come next fail.</summary>
+    /// <summary>Makes the next <c>times</c> fsyncs fail.</summary>
     public void FailNext(int times) => Volatile.Write(ref _failures, times);
 
     public void Dispose() => Watched.TryRemove(_database, out _);
@@ -53,7 +53,7 @@ internal sealed unsafe partial class SqliteFaults : IDisposable
             is not { } watching
         )
             return code;
-        var methods = (byte*)NativeMemory.Alloc(MethodsSize); // for as long as the tests run
+        var methods = (byte*)NativeMemory.Alloc(MethodsSize); // Never freed; used until the tests end.
         Buffer.MemoryCopy((void*)*file, methods, MethodsSize, MethodsSize);
         _realSync = (delegate* unmanaged[Cdecl]<nint*, int, int>)*(nint*)(methods + SyncFunction);
         *(nint*)(methods + SyncFunction) = (nint)(delegate* unmanaged[Cdecl]<nint*, int, int>)&Sync;

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs a disk of its own: skipped where the system lends none, as in most containers.</summary>
+/// <summary>A test that needs its own block device. Skipped where none is available, as in most containers.</summary>
 public sealed class ThinDiskFactAttribute : FactAttribute
 {
     private static readonly Lazy<string?> Reason = new(() =>
@@ -13,9 +13,8 @@ public sealed class ThinDiskFactAttribute : FactAttribute
 }
 
 /// <summary>
-/// A disk that promises more than it has, as a thin volume does: ext4 on a loop device, in a sparse file on a small
-/// tmpfs. When that is full, the disk takes bytes and can't store them; what was not stored is gone after
-/// <see cref="Remount"/>, as after a power cut.
+/// A thin-provisioned disk: ext4 on a loop device, in a sparse file on a small tmpfs. When the tmpfs is full, the disk
+/// accepts writes that it can't store. They are lost after <see cref="Remount"/>, as after a power cut.
 /// </summary>
 public sealed class ThinDisk : IDisposable
 {
@@ -25,7 +24,7 @@ public sealed class ThinDisk : IDisposable
     private readonly TemporaryFolder _folder = new();
     private string? _filler;
 
-    /// <param name="megabytes">What it has; it promises ten times as much.</param>
+    /// <param name="megabytes">The real capacity. The disk reports ten times as much.</param>
     public ThinDisk(int megabytes)
     {
         try
@@ -47,17 +46,17 @@ public sealed class ThinDisk : IDisposable
 
     private string Image => System.IO.Path.Combine(_backing.Path, "disk");
 
-    /// <summary>From now on it stores nothing where nothing was before.</summary>
+    /// <summary>Fills the backing store, so that writes to unallocated blocks are lost from now on.</summary>
     public void Starve()
     {
-        _ = Run("sync", "-f", Path); // it also tells of what could not be stored before
+        _ = Run("sync", "-f", Path); // The result is ignored because it includes earlier write failures.
         _filler = _backing.Fill();
     }
 
-    /// <summary>It stores again what it takes.</summary>
+    /// <summary>Frees the backing store, so that writes are stored again.</summary>
     public void Feed() => File.Delete(_filler!);
 
-    /// <summary>The system forgets what it has in memory of it.</summary>
+    /// <summary>Remounts the disk, which drops its cached data.</summary>
     public void Remount()
     {
         Must(Run("umount", Path));
@@ -86,8 +85,8 @@ public sealed class ThinDisk : IDisposable
     private void Mount()
     {
         Must(Run("mount", "-o", "loop", Image, Path));
-        // a loop device takes a request for done of which the file behind it took only the beginning: so a request is
-        // one block
+        // A loop device reports a request as done even if its backing file took only part of it, so limit requests to
+        // one block.
         var device = File.ReadLines("/proc/mounts").Select(line => line.Split(' ')).Last(mount => mount[1] == Path)[0];
         File.WriteAllText($"/sys/block/{System.IO.Path.GetFileName(device)}/queue/max_sectors_kb", $"{Block >> 10}");
     }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A test that needs a small filesystem that can be full: mounting one takes root.</summary>
+/// <summary>A test that needs a small filesystem that it can fill. Mounting one requires root.</summary>
 public sealed class FullDiskFactAttribute : FactAttribute
 {
     public FullDiskFactAttribute() =>
@@ -29,7 +29,7 @@ public sealed class FullDiskFactAttribute : FactAttribute
     }
 }
 
-/// <summary>A filesystem of a few megabytes.</summary>
+/// <summary>A temporary mounted filesystem of a few megabytes.</summary>
 public sealed class TinyMount : IDisposable
 {
     private static readonly Lazy<bool> TmpfsProbe = new(() => CanCreate(() => new TinyMount(1)));
@@ -38,7 +38,7 @@ public sealed class TinyMount : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly TemporaryFolder? _image;
 
-    /// <summary>A tmpfs.</summary>
+    /// <summary>Mounts a tmpfs.</summary>
     public TinyMount(int megabytes)
     {
         Kind = "tmpfs";
@@ -59,17 +59,17 @@ public sealed class TinyMount : IDisposable
         Prepare("mount", "-o", "loop", file, _folder.Path);
     }
 
-    /// <summary>Found by mounting once, because root lacks that right in most containers.</summary>
+    /// <summary>Whether a trial mount succeeds. Root lacks the right to mount in most containers.</summary>
     public static bool CanMount => TmpfsProbe.Value;
 
     public static bool CanMountXfs => XfsProbe.Value;
 
     public string Path => _folder.Path;
 
-    /// <summary>What it is, for people.</summary>
+    /// <summary>A readable description of the filesystem type.</summary>
     public string Kind { get; }
 
-    /// <summary>A disk: ext4 on a loop device, or a tmpfs where there are no loop devices.</summary>
+    /// <summary>Mounts ext4 on a loop device, or a tmpfs if there are no loop devices.</summary>
     public static TinyMount Disk(int megabytes)
     {
         try
@@ -84,8 +84,8 @@ public sealed class TinyMount : IDisposable
 
     public static TinyMount Xfs() => new(new TemporaryFolder(), 320, "xfs");
 
-    /// <summary>Takes all space; gives the file that has it.</summary>
-    /// <param name="isDone">Ends it earlier.</param>
+    /// <summary>Fills the disk and returns the path of the filler file.</summary>
+    /// <param name="isDone">Stops the filling early when it returns true.</param>
     public string Fill(Func<bool>? isDone = null)
     {
         var path = System.IO.Path.Combine(Path, "filler");
@@ -132,7 +132,7 @@ public sealed class TinyMount : IDisposable
         }
     }
 
-    /// <summary>What went wrong, "" if nothing.</summary>
+    /// <summary>Runs a command and returns its error message, or an empty string on success.</summary>
     internal static string Run(string command, params string[] arguments)
     {
         try

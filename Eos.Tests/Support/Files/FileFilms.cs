@@ -3,12 +3,12 @@ using Eos.Tests.Support.Raft;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>`./eos chaos --sim --files`: runs of open files on all processors.</summary>
+/// <summary><c>./eos chaos --sim --files</c>: runs the open files simulation on all processors.</summary>
 internal static class FileFilms
 {
     private const int MaxViolations = 20;
 
-    /// <summary>Names the seeds that fail. Of a single seed it tells the story.</summary>
+    /// <summary>Runs a range of seeds and prints those that fail. For a single seed, prints the whole trace.</summary>
     public static int Show(ulong first, ulong last, TimeSpan time)
     {
         var end = DateTime.UtcNow + time;

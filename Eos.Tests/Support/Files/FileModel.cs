@@ -7,8 +7,8 @@ using Eos.Namespace;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// What every file must have. When a directory accepts a commit, the changes that were answered to its writer are made
-/// to the file as it then is; no byte is taken from the product.
+/// The expected contents of every file. When a directory accepts a commit, the writer's acknowledged changes are
+/// applied to the file's current contents. No expected data comes from the code under test.
 /// </summary>
 internal sealed class FileModel
 {
@@ -25,7 +25,7 @@ internal sealed class FileModel
         world.Committed += Accept;
     }
 
-    /// <summary>LRU has removed a file from these filesystems, by a job that began at that time.</summary>
+    /// <summary>Raised when LRU has removed a file, with the file's locations and the job's start time.</summary>
     public event Action<ModelFile, FsId[], Instant>? Expired;
 
     public IEnumerable<string> Folders => _folders.Values;
@@ -39,13 +39,13 @@ internal sealed class FileModel
 
     public bool Has(ModelFile? file) => file is not null && Files.ContainsValue(file);
 
-    /// <summary>A commit of this open brings the changes that the writer has now.</summary>
+    /// <summary>Records that a commit of this open will contain the writer's current changes.</summary>
     public void Expect(OpenId open, ModelWriter writer) =>
         _intents[open] = (writer, writer.Known, writer.Changes.Count);
 
     /// <summary>
-    /// Each name has the file that it must have, and each of its places has its bytes, whether its node runs or not.
-    /// Only the one copy that the simulation has damaged may be bad.
+    /// Checks that each name refers to the expected file and that every location has its data, even if its node is
+    /// down. Only the one copy that the simulation has damaged may be bad.
     /// </summary>
     public void Check(IEnumerable<string> names)
     {
@@ -61,7 +61,7 @@ internal sealed class FileModel
 
     public FileRecord? Find(string name) => (FolderOf(name).Entries.Find(Path.GetFileName(name)) as FileEntry)?.File;
 
-    /// <summary>Replicas with the right bytes, or different stripes.</summary>
+    /// <summary>Counts the intact replicas, or the distinct intact stripes, of a file.</summary>
     public int CountGoodCopies(string name)
     {
         var found = Find(name)!;
@@ -72,14 +72,14 @@ internal sealed class FileModel
     public bool HasSurplus(string name) =>
         Find(name)!.Content is var content && content.Locations.Length > content.Layout.Stripes;
 
-    /// <summary>A client's open of that name.</summary>
+    /// <summary>Returns a client's current open of the given name, or null.</summary>
     public DirectoryProtocol.OpenRecord? FindOpen(string name) =>
         FolderOf(name).Current.TryGetValue(Path.GetFileName(name), out var id)
         && FolderOf(name).Opens[id] is { Plan.Converts: null } open
             ? open
             : null;
 
-    /// <summary>That open may still commit. An update can't when another file has taken the name.</summary>
+    /// <summary>Checks whether the name's open may still commit. An update of a replaced file can't.</summary>
     public bool IsBeingWritten(string name) =>
         FindOpen(name) is { } open && (open.Plan.Updates is null || open.File == Files[name].Id);
 
@@ -149,7 +149,7 @@ internal sealed class FileModel
     private string NamesOf(FileId file, FsId fs) =>
         string.Join(' ', _world[fs].Disk.Names.Keys.Where(path => path.Contains($"/{file}", StringComparison.Ordinal)));
 
-    /// <summary>The number of the stripe, 0 for a replica; null: it is missing or has other bytes.</summary>
+    /// <summary>Returns a copy's stripe index (0 for a replica), or null if it is missing or corrupt.</summary>
     private int? Inspect(FileRecord found, ModelFile file, FsId fs)
     {
         var node = _world[fs];
@@ -172,7 +172,7 @@ internal sealed class FileModel
         }
         catch (DiskFault)
         {
-            // it is no good copy
+            // An unreadable copy counts as bad.
         }
         _inspected[(found.Open, fs)] = (node.Disk.Changes, verdict);
         return verdict;
@@ -202,46 +202,46 @@ internal sealed class ModelFile(FileId id)
 
     public OpenId Version { get; set; }
 
-    /// <summary>When a client has committed last.</summary>
+    /// <summary>The time of the last commit by a client.</summary>
     public Instant Written { get; set; }
 
-    /// <summary>The version whose checksum was compared last.</summary>
+    /// <summary>The last version whose checksum was verified.</summary>
     public OpenId Summed { get; set; }
 
-    /// <summary>Whose commits it has had, in order.</summary>
+    /// <summary>The writer of each commit, in order.</summary>
     public List<ModelWriter> Writers { get; } = [];
 
-    /// <summary>The place whose copy the simulation has damaged.</summary>
+    /// <summary>The filesystem whose copy the simulation has damaged.</summary>
     public FsId? Damaged { get; set; }
 
-    /// <summary>A job reads its copies to drop a surplus one, and could not know of later damage.</summary>
+    /// <summary>Whether a job is verifying the copies before a drop, and so would miss later damage.</summary>
     public bool IsVouchedFor { get; set; }
 }
 
-/// <summary>What was answered to a client that writes.</summary>
+/// <summary>The changes that were acknowledged to a writing client.</summary>
 internal sealed class ModelWriter(string name)
 {
     public List<FileChange> Changes { get; } = [];
 
-    /// <summary>So many of the changes are in commits that a directory has accepted.</summary>
+    /// <summary>The number of changes that are part of accepted commits.</summary>
     public int Stored { get; set; }
 
-    /// <summary>Of so many its server knows that, and does not send them again.</summary>
+    /// <summary>The number of changes that the server knows to be committed and will not send again.</summary>
     public int Known { get; set; }
 
-    /// <summary>Null: it writes a whole file, which is not stored yet.</summary>
+    /// <summary>The file being written, or null for a new file that is not committed yet.</summary>
     public ModelFile? File { get; set; }
 
-    /// <summary>The open with which an update goes on after a sync.</summary>
+    /// <summary>The open under which an update continues after a sync.</summary>
     public OpenId? Next { get; set; }
 
-    /// <summary>As on a local disk, if the changes were made now.</summary>
+    /// <summary>Returns the contents that the file would have if the pending changes were applied now.</summary>
     public byte[] Result() => FileChange.Apply(File?.Bytes ?? [], Changes[Known..]);
 
     public override string ToString() => name;
 }
 
-/// <summary>Bytes at an offset; without them, a new length.</summary>
+/// <summary>A write at an offset or, if there are no bytes, a change of the file's length.</summary>
 internal sealed record FileChange(int At, ReadOnlyMemory<byte>? Bytes)
 {
     public static byte[] Apply(byte[] before, IEnumerable<FileChange> changes)

@@ -3,7 +3,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>Brings the faults of a run. Each run has some kinds of them, so that none hides the others.</summary>
+/// <summary>Injects the faults of a run. Each run uses only some kinds, so that none masks the others.</summary>
 internal sealed class FileNemesis
 {
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(90);
@@ -14,7 +14,7 @@ internal sealed class FileNemesis
     private readonly double _often;
     private readonly ServiceNemesis? _services;
 
-    /// <summary>Where no services run, commands repair the files.</summary>
+    /// <summary>If no services run, this class repairs files with commands instead.</summary>
     public FileNemesis(SimServers world, FileModel model)
     {
         _services = world.HasServices ? new ServiceNemesis(world, model) : null;
@@ -30,19 +30,19 @@ internal sealed class FileNemesis
 
     public int Troubles { get; private set; }
 
-    /// <summary>Bytes on the disks change by themselves. That is no reason to refuse anybody.</summary>
+    /// <summary>Whether this run silently corrupts disks. That alone must not make requests fail.</summary>
     public bool Damages { get; }
 
     private Chances Chances => _world.Chances;
 
-    /// <summary>Before a step.</summary>
+    /// <summary>Injects random faults. Called before each step.</summary>
     public void Strike()
     {
         foreach (var node in _world.Nodes.Where(node => node.Process.IsDead && Chances.Of(0.3)))
             node.Restart();
         if (Damages && _model.Files.Count > 0 && Chances.Of(0.1))
             Damage(Chances.Pick(_model.Files.Keys));
-        // a drop will come, and must not take the good copy
+        // A surplus copy is about to be dropped, and it must not be the good one.
         foreach (var name in _model.Files.Keys.Where(name => Damages && _model.HasSurplus(name) && Chances.Of(0.5)))
             Damage(name);
         if (_services?.Strike() == true)
@@ -56,7 +56,7 @@ internal sealed class FileNemesis
         while (Chances.Of(0.3));
     }
 
-    /// <summary>After a step. Some faults last for the next one.</summary>
+    /// <summary>Ends the faults after a step, or sometimes lets them last for another step.</summary>
     public void Relent()
     {
         if (Chances.Of(0.6))
@@ -65,7 +65,7 @@ internal sealed class FileNemesis
 
     public void CheckServices() => _services?.Check();
 
-    /// <summary>All nodes run, and have the time to settle what they have begun.</summary>
+    /// <summary>Ends all faults, restarts dead nodes, and gives the nodes time to finish pending work.</summary>
     public async Task RecoverAsync()
     {
         EndFaults();
@@ -85,9 +85,7 @@ internal sealed class FileNemesis
         IsCalm = true;
     }
 
-    /// <summary>
-    /// Services alone, or adjusting and verifying, heal every file, and a restart leaves nothing else on the disks.
-    /// </summary>
+    /// <summary>Checks that services or commands repair every file, and a restart leaves no stray files.</summary>
     public async Task CheckHealsAsync()
     {
         foreach (var node in _world.Nodes)
@@ -131,7 +129,7 @@ internal sealed class FileNemesis
 
     private void Verify(string name) => _world.Ask(h => new VerifyReplicas(h, name, null));
 
-    /// <summary>Fsck deletes no copy of a file while the open of a dead writer lasts.</summary>
+    /// <summary>Returns a node's stray files. Fsck keeps a file's copies during a dead writer's open.</summary>
     private IEnumerable<string> LeftoversOf(SimNode node)
     {
         var open = _model.Files.Where(file => _services is not null && _model.FindOpen(file.Key) is not null);
@@ -202,7 +200,7 @@ internal sealed class FileNemesis
         _world.Loop.Stalling = 0.2;
     }
 
-    /// <summary>Now, or within a later call to the disk.</summary>
+    /// <summary>Kills nodes, either now or during a later disk call.</summary>
     private void Kill(bool cutsPower)
     {
         foreach (var node in Chances.Of(0.2) ? _world.Nodes : [Chances.Pick(_world.Nodes)])
@@ -215,7 +213,7 @@ internal sealed class FileNemesis
         }
     }
 
-    /// <summary>One copy of a file that has another, and that is not being written.</summary>
+    /// <summary>Damages one copy of a file, if the file has redundancy and the copy is not being written.</summary>
     private void Damage(string name)
     {
         var file = _model.Files[name];
@@ -243,7 +241,7 @@ internal sealed class FileNemesis
         node.Disk.SyncFolder(SimDisk.Replicas);
         file.Damaged = node.Id;
         if (content.Layout.IsCoded && content.Locations.Length < content.Layout.Stripes)
-            NoteTrouble(); // which stripe it was may be known only when the missing one is made
+            NoteTrouble(); // The bad stripe may be identified only when the missing one is rebuilt.
         _world.Note($"{(item is null ? victim : $"the item of {file.Id}")} is damaged on {node.Id}");
     }
 }

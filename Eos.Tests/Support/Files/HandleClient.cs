@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>Writes anywhere by a handle, vanishes, and comes back. What it was answered is not lost.</summary>
+/// <summary>Writes at random offsets by handle, disconnects and resumes. No acknowledged write may be lost.</summary>
 internal sealed class HandleClient : SimClient
 {
     private readonly ModelWriter _writer;
@@ -13,13 +13,13 @@ internal sealed class HandleClient : SimClient
     private WriteHandle? _handle;
     private Guid _boot;
 
-    /// <summary>When it has changed its draft or come back to it last.</summary>
+    /// <summary>The time at which the client last changed or resumed its draft.</summary>
     private Instant _changed;
 
-    /// <summary>How many commits its file had when it read or committed last, or went away.</summary>
+    /// <summary>The file's number of commits when the client last read, committed or disconnected.</summary>
     private int _seen;
 
-    /// <summary>It was told of a failure, or its draft is damaged or of an earlier boot: nothing is owed.</summary>
+    /// <summary>Whether data loss is allowed: after an error, damage to the draft, or a reboot.</summary>
     private bool _isExcused;
 
     public HandleClient(OpenFilesFilm film, Redirect redirect, string name)
@@ -74,7 +74,7 @@ internal sealed class HandleClient : SimClient
         IsOver = true;
     }
 
-    /// <summary>When all has been well for a while, the bytes of a client that is gone are in their file.</summary>
+    /// <summary>Asserts, after a fault-free period, that a disconnected client's writes are in its file.</summary>
     public void CheckIsKept()
     {
         var isGone = _handle is null || Process.IsDead;
@@ -86,11 +86,11 @@ internal sealed class HandleClient : SimClient
         );
     }
 
-    /// <summary>Another file may have had its name for a while, and so have won.</summary>
+    /// <summary>Allows data loss if another file has held the name, since that file may have won.</summary>
     public void NoteNames() =>
         _isExcused |= _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
 
-    /// <summary>A job asks the servers of the file, and so knows what they have answered before it began.</summary>
+    /// <summary>Asserts that LRU spares a file with writes that were acknowledged before its job began.</summary>
     private void CheckIsNotWriting(ModelFile expired, FsId[] places, Instant jobBegun)
     {
         var isOpen = _writer.File == expired && _handle is not null && !IsOver && !Process.IsDead;
@@ -101,11 +101,11 @@ internal sealed class HandleClient : SimClient
 
     private async Task ChangeAsync(FileChange change)
     {
-        // A commit for another writer is accepted. Whether its answer arrives shows when its turn is over.
+        // A commit triggered by another writer was accepted. Wait for it to end, to see if its response arrives.
         if (_handle!.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
             await _handle.ExpectAsync(0, 0, default);
         if (!_handle.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
-            Learn(); // another writer may have had it committed
+            Learn(); // Another writer may have had the draft committed.
         var stored = _writer.Stored;
         var refusal = await (
             change.Bytes is { } bytes
@@ -115,7 +115,7 @@ internal sealed class HandleClient : SimClient
         Judge($"{change}", refusal);
         _changed = Film.World.Eos.Now;
         if (refusal is null && stored < _writer.Stored && _writer.Stored == _writer.Changes.Count)
-            Learn(); // the change has waited for such a commit
+            Learn(); // The change waited for another writer's commit of the draft.
         if (refusal is null)
             _writer.Changes.Add(change);
         else
@@ -159,11 +159,11 @@ internal sealed class HandleClient : SimClient
         Learn();
     }
 
-    /// <summary>A failure is final.</summary>
+    /// <summary>Asserts that a failure is permanent: later calls on the handle return the same error.</summary>
     private async Task FailAsync(TransferRefusal refusal)
     {
         if (Process.IsDead)
-            return; // it has heard nothing
+            return; // The client never received the error.
         _isExcused = IsOver = true;
         Assert.Equal(refusal, await _handle!.WriteAsync(0, new byte[1], default));
         Assert.Equal(refusal, await _handle.CloseAsync(default));
@@ -204,7 +204,7 @@ internal sealed class HandleClient : SimClient
         Learn();
     }
 
-    /// <summary>Its draft is empty.</summary>
+    /// <summary>Records that the server's draft is empty, because all changes are committed.</summary>
     private void Learn()
     {
         if (_writer.Known < _writer.Stored)
@@ -212,7 +212,7 @@ internal sealed class HandleClient : SimClient
         _writer.Known = _writer.Stored;
     }
 
-    /// <summary>Who writes over the bytes of another handle commits those first, and so meets their damage.</summary>
+    /// <summary>Checks whether an error is justified, as by overwriting another handle's damaged draft.</summary>
     private bool HasReason(TransferRefusal refusal) =>
         !Film.IsCalm
         || !HasItsFile

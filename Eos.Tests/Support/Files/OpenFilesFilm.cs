@@ -8,9 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// One seeded run of clients that open, write, cut, read, sync, close, rename, remove and vanish, some at the same
-/// time, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. With
-/// an even seed all services run, and with every second of those there are two groups.
+/// One seeded run in which clients open, write, truncate, read, sync, close, rename, remove and disconnect, partly
+/// concurrently, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. Even seeds
+/// run all services, and multiples of four use two groups.
 /// </summary>
 internal sealed class OpenFilesFilm
 {
@@ -24,7 +24,7 @@ internal sealed class OpenFilesFilm
     private readonly List<HandleClient> _handles = [];
     private readonly FileNemesis _nemesis;
 
-    /// <summary>How many blocks files have at most; 0: they have a few bytes.</summary>
+    /// <summary>The approximate max file size in blocks; 0 means a few bytes.</summary>
     private readonly int _blocks;
     private int _step;
 
@@ -48,7 +48,7 @@ internal sealed class OpenFilesFilm
 
     public FileModel Model { get; }
 
-    /// <summary>Nothing has failed since all was well last.</summary>
+    /// <summary>Whether no fault has been injected since the last recovery.</summary>
     public bool IsCalm => _nemesis.IsCalm;
 
     public int Troubles => _nemesis.Troubles;
@@ -58,7 +58,7 @@ internal sealed class OpenFilesFilm
     public bool Damages => _nemesis.Damages;
 
     /// <param name="tamper">See <see cref="SimServers.Tamper"/>.</param>
-    /// <exception cref="Violation">It names the seed and the step, and tells the story.</exception>
+    /// <exception cref="Violation">A check failed. The message has the seed, the step and the trace.</exception>
     public static OpenFilesFilm Show(ulong seed, Func<object, object>? tamper = null)
     {
         var film = new OpenFilesFilm(seed, tamper ?? (message => message));
@@ -82,7 +82,7 @@ internal sealed class OpenFilesFilm
         return Noise.AsMemory(Chances.Below(Block), length);
     }
 
-    /// <summary>Most are near the borders of blocks and cells.</summary>
+    /// <summary>Returns a random change, usually near a block or cell boundary.</summary>
     public FileChange SomeChange()
     {
         var border =
@@ -135,7 +135,7 @@ internal sealed class OpenFilesFilm
         Check();
     }
 
-    /// <summary>Steps are short and services are slow, so many steps wait for a job to meet.</summary>
+    /// <summary>Pauses before a step, often until a job is busy, as services are much slower than steps.</summary>
     private async Task PauseAsync()
     {
         if (World.HasServices && Chances.Of(0.3))
@@ -157,7 +157,7 @@ internal sealed class OpenFilesFilm
         _handles.ForEach(handle => handle.CheckIsKept());
     }
 
-    /// <summary>Happens somewhere within what another client does.</summary>
+    /// <summary>Runs another client's step, a rename or a removal concurrently with the current step.</summary>
     private async Task MeddleAsync(SimClient? client)
     {
         if (client is null && Chances.Of(0.92))
@@ -194,7 +194,7 @@ internal sealed class OpenFilesFilm
             Opening.Handle,
             Opening.HandleAllOrNothing,
         ]);
-        var options = Chances.Of(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions; // it seems small
+        var options = Chances.Of(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions; // Small booking size.
         IRequest Open(Head h) =>
             (isRead, isWhole) switch
             {

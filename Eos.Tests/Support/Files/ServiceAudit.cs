@@ -9,21 +9,19 @@ using Eos.Views;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>One run of a job.</summary>
-/// <param name="Places">The filesystems as it sees them.</param>
+/// <param name="Places">The job's view of the filesystems.</param>
 internal sealed record SimJob(string Service, Instant Begun, Places Places)
 {
-    /// <summary>Where a copy was found bad, be it for a read that failed once.</summary>
+    /// <summary>The filesystems on which a copy was found bad, even if only one read failed.</summary>
     public HashSet<FsId> FoundBad { get; } = [];
 
     public bool IsDead(FsId fs) => Places.PresenceOf(fs) == Presence.Dead;
 }
 
-/// <summary>
-/// Judges each change that a directory makes for a job, by the bytes that the disks have at that moment.
-/// </summary>
+/// <summary>Checks each change that a directory makes for a job against the disks' contents at that moment.</summary>
 internal sealed class ServiceAudit
 {
-    /// <summary>The least age of a file that LRU removes.</summary>
+    /// <summary>The min age of a file that LRU removes.</summary>
     public static readonly TimeSpan ExpiryAge = TimeSpan.FromSeconds(3);
 
     private readonly SimServers _world;
@@ -31,11 +29,11 @@ internal sealed class ServiceAudit
     private readonly Dictionary<OpId, SimJob> _commands = [];
     private readonly Dictionary<PlaceCondition, SimJob> _copies = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>These conditions travel in capabilities, so they are known by their values.</summary>
+    /// <summary>Keyed by value, because these conditions are serialized in capabilities.</summary>
     private readonly Dictionary<(FileId, FsId, PlaceCondition), SimJob> _rebuilds = [];
     private readonly List<Request> _requests = [];
 
-    /// <summary>What each request has made of its file.</summary>
+    /// <summary>The layout and locations that each request has produced.</summary>
     private readonly Dictionary<Request, Content> _fulfilled = [];
     private List<Seen> _before = [];
 
@@ -47,7 +45,7 @@ internal sealed class ServiceAudit
         world.Decided += message => _before.ForEach(file => Judge(JobOf(message)!, file));
     }
 
-    /// <summary>When a job has changed a file last.</summary>
+    /// <summary>The time at which a job last changed a file.</summary>
     public Instant LastChange { get; private set; }
 
     public void NoteCommand(SimJob job, OpId op) => _commands[op] = job;
@@ -65,10 +63,10 @@ internal sealed class ServiceAudit
             file.IsVouchedFor = _model.HasSurplus(name) && (file.IsVouchedFor || order.Kind == OrderKind.Verify);
     }
 
-    /// <summary>An administrator has queued a job.</summary>
+    /// <summary>Records that an administrator has queued a job.</summary>
     public void NoteRequest(string service, FileId file) => _requests.Add(new Request(service, file, _world.Eos.Now));
 
-    /// <summary>A filesystem that a drain calls empty can be removed.</summary>
+    /// <summary>Asserts that no file is located on a filesystem that a drain has marked empty.</summary>
     public void CheckDrained()
     {
         var filesystems = _world.Eos.View.Filesystems;
@@ -136,7 +134,7 @@ internal sealed class ServiceAudit
         _model.Expire(before.Name, [.. before.Record.Content.Locations.Where(fs => !job.IsDead(fs))], job.Begun);
     }
 
-    /// <summary>No job knows which stripe a dead or failing disk has, so it may make another one twice.</summary>
+    /// <summary>Asserts that enough good copies remain. Replacing an unreadable stripe may duplicate one.</summary>
     private void CheckCopies(SimJob job, Seen before, FileRecord now)
     {
         var wanted = now.Content.Layout.Stripes;
@@ -151,7 +149,7 @@ internal sealed class ServiceAudit
         Assert.True(good >= least, $"{job.Service} leaves {before.Name} with {good} good copies of {least}");
     }
 
-    /// <summary>A new stripe lies behind an unregistered one of the same version, until it is renamed.</summary>
+    /// <summary>Checks whether an unregistered stripe of the same version still hides a new stripe.</summary>
     private bool IsHidden(FsId fs, FileRecord file)
     {
         IDisk disk = _world[fs].Inspector;
@@ -160,7 +158,7 @@ internal sealed class ServiceAudit
             && disk.FindRecord(file.Id)?.Open == file.Open;
     }
 
-    /// <summary>A request may be carried out again only if something else has undone it.</summary>
+    /// <summary>Asserts that a request takes effect again only if something else has undone it.</summary>
     private void CheckOnce(SimJob job, Seen before, Content now)
     {
         var earlier = before.Record.Content;

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>Switches all services on, gives them more to do than faults do, and lets their master fail.</summary>
+/// <summary>Enables all services, gives them more work than faults alone would, and makes their master fail.</summary>
 internal sealed class ServiceNemesis
 {
     private static readonly string[] Layouts = ["plain", "replica:2", "replica:3", "rs:2+2", "rs:3+1"];
@@ -31,7 +31,7 @@ internal sealed class ServiceNemesis
     private readonly ServiceAudit _audit;
     private SimMaster _master;
 
-    /// <summary>The filesystems that are drained; several: they are a group.</summary>
+    /// <summary>The filesystems being drained: a single one or a whole group.</summary>
     private List<SimNode> _drained = [];
 
     public ServiceNemesis(SimServers world, FileModel model)
@@ -52,8 +52,8 @@ internal sealed class ServiceNemesis
 
     private Chances Chances => _world.Chances;
 
-    /// <summary>Before a step.</summary>
-    /// <returns>True: a filesystem takes nothing any more.</returns>
+    /// <summary>Injects random service events. Called before each step.</summary>
+    /// <returns>Whether a drain has started, so that a filesystem accepts no more data.</returns>
     public bool Strike()
     {
         if (Chances.Of(_world.Nodes.Any(IsCopying) ? 0.4 : 0.03))
@@ -85,7 +85,7 @@ internal sealed class ServiceNemesis
         _drained = [];
     }
 
-    /// <summary>No job is late any more, and the disks are even: the files are too small to make them so.</summary>
+    /// <summary>Stops delaying jobs and evens out disk usage, which the files are too small to balance.</summary>
     public void Calm()
     {
         _world.Overtaking = 0;
@@ -97,7 +97,7 @@ internal sealed class ServiceNemesis
         Assert.True(_world.Eos.Now - _audit.LastChange >= time, "the services do not come to rest");
 
     /// <summary>
-    /// As `fsck clean_orphans` does: a refused copy stays where its file has left the directory meanwhile.
+    /// Acts like <c>fsck clean_orphans</c>. A rejected copy is left behind if its file has left the directory.
     /// </summary>
     public void CleanOrphans()
     {
@@ -115,7 +115,7 @@ internal sealed class ServiceNemesis
         Assert.True(answer is Report, $"{answer}");
     }
 
-    /// <summary>Files of the name `c` expire, and those of the name `b` are converted.</summary>
+    /// <summary>Makes files named <c>c</c> expire, and files named <c>b</c> be converted.</summary>
     private void SetLruRules()
     {
         var age = $"{ServiceAudit.ExpiryAge.Seconds}s";
@@ -127,7 +127,7 @@ internal sealed class ServiceNemesis
             _world.Eos.Must(h => new ChangeAttributes(h, folder, rules, "", false));
     }
 
-    /// <summary>Other programs use a part of a disk, of a group's disks, or of those of a geotag.</summary>
+    /// <summary>Simulates other programs using part of one disk, of a group's disks, or of a geotag's disks.</summary>
     private void ShiftFill()
     {
         var placeOf = Chances.Pick<Func<FstProtocol.FsIdentity, string>>([
@@ -158,7 +158,7 @@ internal sealed class ServiceNemesis
         Request(RunnerProtocol.Converter, new StoredJob(file.Id, "", text.TextFor(file.Id), file.Open, default));
     }
 
-    /// <summary>As `file move` and `file replicate` do with a copy that takes long.</summary>
+    /// <summary>Queues a copy job, as <c>file move</c> and <c>file replicate</c> do for a slow copy.</summary>
     private void Copy(string name)
     {
         var file = _model.Find(name)!;

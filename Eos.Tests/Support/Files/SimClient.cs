@@ -5,10 +5,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>A program with one open file, at the server that the gateway has sent it to.</summary>
+/// <summary>A simulated client with one open file, on the server to which the gateway redirected it.</summary>
 internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string name)
 {
-    /// <summary>It has no file open any more.</summary>
+    /// <summary>Whether the client no longer has the file open.</summary>
     public bool IsOver { get; protected set; }
 
     protected OpenFilesFilm Film => film;
@@ -23,10 +23,10 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
 
     public abstract Task OpenAsync();
 
-    /// <summary>Does one thing, by chance.</summary>
+    /// <summary>Performs one random operation.</summary>
     public abstract Task StepAsync();
 
-    /// <summary>Closes the file, or goes away.</summary>
+    /// <summary>Closes the file or disconnects.</summary>
     public abstract Task EndAsync();
 
     public override string ToString() => name;
@@ -34,7 +34,7 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
     protected void Note(string deed, TransferRefusal? refusal) =>
         film.World.Note($"{name} {deed}{(refusal is null ? "" : $": {refusal.Why}, {refusal.Text}")}");
 
-    /// <summary>Reads all from the offset on, in pieces of any size.</summary>
+    /// <summary>Reads from an offset to the end of the file, in pieces of random size.</summary>
     protected async Task<TransferOutcome<byte[]>> ReadAsync(
         Func<Memory<byte>, long, CancellationToken, Task<TransferOutcome<int>>> read,
         int from,
@@ -57,7 +57,7 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
     }
 }
 
-/// <summary>Reads one version, over many steps: it gets those bytes, or an error.</summary>
+/// <summary>Reads one version of a file over many steps. It must get that version's bytes or an error.</summary>
 internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, string name)
     : SimClient(film, redirect, name)
 {

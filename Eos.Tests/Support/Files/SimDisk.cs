@@ -4,19 +4,19 @@ using Eos.Tests.Support.Raft;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// A disk in memory that loses what is not synced, fills up, and fails any call. As in ext4 and XFS, changes of names
-/// reach it in their order: a power cut leaves the first so many.
+/// An in-memory disk that loses unsynced data, fills up, and can fail any call. As in ext4 and XFS, name changes are
+/// persisted in order, so a power cut preserves a prefix of them.
 /// </summary>
 internal sealed class SimDisk(Chances chances, IClock clock)
 {
     public const string Root = "/disk";
 
-    /// <summary>The folder of the first files.</summary>
+    /// <summary>The folder that holds the files with the lowest ids.</summary>
     public const string Replicas = $"{Root}/00000000";
 
     private const long Plenty = 1L << 40;
 
-    /// <summary>By path; a folder has no inode.</summary>
+    /// <summary>The inodes by path; null for a folder.</summary>
     private OrderedDictionary<string, SimInode?> _names = new() { [Root] = null };
     private readonly OrderedDictionary<string, SimInode?> _storedNames = new() { [Root] = null };
     private readonly List<NameChange> _journal = [];
@@ -29,33 +29,33 @@ internal sealed class SimDisk(Chances chances, IClock clock)
 
     public Guid Boot => new(_boots, 0, 0, new byte[8]);
 
-    /// <summary>The chance of each call to fail.</summary>
+    /// <summary>The probability that a call fails.</summary>
     public double Failing { get; set; }
 
-    /// <summary>The next sync of a file with this in its path fails.</summary>
+    /// <summary>The next sync of a file whose path contains this text fails.</summary>
     public string? FailsSyncOf { get; set; }
 
-    /// <summary>The part that the disk reports as used by other programs. It takes no room from files.</summary>
+    /// <summary>The fraction of the disk reported as used by other programs. It does not limit writes.</summary>
     public double ForeignShare { get; set; }
 
-    /// <summary>Paths lead to <see cref="MountPoint"/>; files that are open stay.</summary>
+    /// <summary>Whether paths resolve to <see cref="MountPoint"/> instead. Open files remain usable.</summary>
     public bool IsUnmounted { get; set; }
 
     public SimDisk MountPoint => field ??= new SimDisk(chances, clock);
 
-    /// <summary>Grows with each change, so that a check need not look again without one.</summary>
+    /// <summary>A change counter, which lets checks cache their results.</summary>
     public long Changes { get; set; }
 
     public IReadOnlyDictionary<string, SimInode?> Names => _names;
 
-    /// <summary>No power cut changes the names of replicas.</summary>
+    /// <summary>Whether all name changes of replicas are durable, so that a power cut would not undo them.</summary>
     public bool HasStoredNames => !_journal.Any(change => IsIn(change.From, Replicas) || IsIn(change.To, Replicas));
 
     public long Free => _capacity == Plenty ? Plenty : Math.Max(0, _capacity - Used);
 
     private long Used => _names.Values.Sum(inode => inode?.Space ?? 0);
 
-    /// <summary>Others take all space but so many bytes; null: they give it back.</summary>
+    /// <summary>Limits the free space to the given number of bytes, or removes the limit if null.</summary>
     public void Leave(long? bytes) => _capacity = Used + bytes ?? Plenty;
 
     public void Add(string path, SimInode? inode) => Change(new NameChange(null, path, inode));
@@ -78,8 +78,8 @@ internal sealed class SimDisk(Chances chances, IClock clock)
             inode?.CutPower(chances);
     }
 
-    /// <summary>Changes any byte of a file. False: it has none.</summary>
-    /// <param name="item">The part of it; null: all.</param>
+    /// <summary>Corrupts a random byte of a file. Returns false if the file is missing or empty.</summary>
+    /// <param name="item">The range to corrupt, or null for the whole file.</param>
     public bool Flip(string path, Eos.Fst.ItemPlace? item = null)
     {
         if (_names.GetValueOrDefault(path) is not { Length: > 0 } inode)

@@ -4,7 +4,7 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>What <see cref="FilesystemActor"/> is in a node: it does what the real rules say.</summary>
+/// <summary>Stands in for <see cref="FilesystemActor"/>: runs the real rules and performs their effects.</summary>
 internal sealed class SimFilesystem : IFilesystemGate
 {
     public static readonly FilesystemSettings Settings = FilesystemSettings.From(
@@ -96,7 +96,7 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     public void End(TransferId transfer) => Handle(new End(transfer));
 
-    /// <summary>An order of a job, which waits for the result.</summary>
+    /// <summary>Executes a job's order and passes the result to <c>answer</c>.</summary>
     public void Take(ReplicaOrder order, Action<object> answer)
     {
         foreach (var effect in IsDead ? [] : FilesystemRules.Next(_state, order, Facts).Effects)
@@ -125,7 +125,7 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     public void ExpireOrders() => _restorer.ExpireOrders();
 
-    /// <summary>Returns the reply, if there is one.</summary>
+    /// <summary>Handles an input and returns the reply, if there is one.</summary>
     public object? Handle(object input)
     {
         if (IsDead)
@@ -202,7 +202,7 @@ internal sealed class SimFilesystem : IFilesystemGate
     }
 }
 
-/// <summary>Runs disk jobs one after the other, as <see cref="DiskLane"/> does.</summary>
+/// <summary>Runs disk jobs sequentially, as <see cref="DiskLane"/> does.</summary>
 internal sealed class SimLane(SimLoop loop)
 {
     private readonly Queue<Action> _jobs = [];

@@ -3,26 +3,26 @@ using Eos.Tests.Support.Raft;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>The bytes of a simulated file, in pages: those in memory, and those that a power cut leaves.</summary>
+/// <summary>The contents of a simulated file, as cached pages and as stored pages that survive a power cut.</summary>
 internal sealed class SimInode
 {
     public const int PageSize = 4096;
 
-    /// <summary>A page that is not dirty shares its array with <see cref="_stored"/>. Holes have none.</summary>
+    /// <summary>Cached pages. Clean ones share their array with <see cref="_stored"/>; holes have none.</summary>
     private Dictionary<long, byte[]> _cached = [];
     private Dictionary<long, byte[]> _stored = [];
     private readonly SortedSet<long> _dirty = [];
     private readonly HashSet<long> _reserved = [];
     private long _storedLength;
 
-    /// <summary>The least length since the last sync.</summary>
+    /// <summary>The min length of the file since the last sync.</summary>
     private long _shortest;
 
     public long Length { get; private set; }
 
     public Instant Changed { get; set; }
 
-    /// <summary>The run of a process that keeps others out.</summary>
+    /// <summary>The volume of the process that holds the exclusive lock.</summary>
     public SimVolume? LockedBy { get; set; }
 
     public long Space => (long)(_cached.Count + _reserved.Count) * PageSize;
@@ -71,7 +71,7 @@ internal sealed class SimInode
         Length = length;
     }
 
-    /// <summary>The bytes are zero from now on, and their whole pages take no space.</summary>
+    /// <summary>Punches a hole: zeroes the range and frees the whole pages within it.</summary>
     public void Free(long at, long length)
     {
         Write(new byte[Math.Clamp(Length - at, 0, length)], at);
@@ -87,17 +87,17 @@ internal sealed class SimInode
 
     public void Sync() => WriteOut(() => true, resizes: true);
 
-    /// <summary>As Linux does it: pages that were not stored count as clean, and no later sync stores them.</summary>
+    /// <summary>Fails a sync as Linux does: unwritten pages become clean, so no later sync stores them.</summary>
     public void FailSync(Chances chances) => WriteOut(() => chances.Of(0.5), resizes: true);
 
-    /// <summary>What is read from now on is what the disk has.</summary>
+    /// <summary>Syncs and drops the page cache, so that later reads return what is on disk.</summary>
     public void Forget()
     {
         Sync();
         _cached = new(_stored);
     }
 
-    /// <summary>Any of the dirty pages are stored, and the length or not.</summary>
+    /// <summary>Simulates a power cut, which stores random dirty pages and possibly the new length.</summary>
     public void CutPower(Chances chances)
     {
         var share = chances.Unit();
@@ -109,7 +109,7 @@ internal sealed class SimInode
         Sync();
     }
 
-    /// <summary>The medium changes a byte.</summary>
+    /// <summary>Corrupts one byte, as a media error would.</summary>
     public void Flip(long at)
     {
         var page = at / PageSize;

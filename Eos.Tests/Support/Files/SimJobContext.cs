@@ -11,12 +11,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>What a gateway's worker is to one job: questions and orders lag, get lost and are repeated.</summary>
+/// <summary>Stands in for a gateway's worker for one job. Requests and orders are delayed, lost and retried.</summary>
 internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob job) : IOperationContext
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
-    /// <summary>The job hears nothing more. What it has ordered goes on.</summary>
+    /// <summary>Whether the job receives no more responses. Orders that it has sent keep running.</summary>
     public bool IsAbandoned { get; set; }
 
     public int OpenQuestions { get; private set; }

@@ -5,8 +5,8 @@ using Eos.Tests.Support.Raft;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// Runs tasks on one thread in simulated time, so that a seed decides their order. Outside of <see cref="Run"/> nothing
-/// lags, pauses pass at once, and no timer fires.
+/// Runs tasks on one thread in simulated time, so that the seed determines their order. Outside of <see cref="Run"/>
+/// there are no delays, pauses complete immediately, and no timer fires.
 /// </summary>
 internal sealed class SimLoop(NamespaceInMemory clock, Chances chances) : SynchronizationContext
 {
@@ -16,10 +16,10 @@ internal sealed class SimLoop(NamespaceInMemory clock, Chances chances) : Synchr
     private int? _thread;
     private volatile ExceptionDispatchInfo? _fault;
 
-    /// <summary>The chance of a message to take time.</summary>
+    /// <summary>The probability that a message is delayed.</summary>
     public double Lagging { get; set; }
 
-    /// <summary>The chance of such a time to be longer than timeouts are.</summary>
+    /// <summary>The probability that a delay may exceed the timeouts.</summary>
     public double Stalling { get; set; }
 
     public void Run(Func<Task> main)
@@ -41,7 +41,7 @@ internal sealed class SimLoop(NamespaceInMemory clock, Chances chances) : Synchr
         }
     }
 
-    /// <summary>Nobody waits for it; what it throws ends the run.</summary>
+    /// <summary>Starts work in the background. If the work throws, the run fails.</summary>
     public void Start(Func<Task> work) => _ = WatchAsync(work);
 
     public void ThrowFault() => _fault?.Throw();

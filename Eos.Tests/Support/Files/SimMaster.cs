@@ -12,7 +12,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// What <see cref="JobRunner"/> is in a node: it runs the real services and their jobs, until it dies.
+/// Stands in for <see cref="JobRunner"/>: runs the real services and their jobs until it is made to fail.
 /// </summary>
 internal sealed class SimMaster : IJobHost
 {
@@ -37,7 +37,7 @@ internal sealed class SimMaster : IJobHost
     private HashSet<(FileId, Finding)> _reported = [];
     private bool _isDead;
 
-    /// <summary>Goes on from the rows that earlier masters have stored.</summary>
+    /// <summary>Resumes from the rows that earlier masters have stored.</summary>
     public SimMaster(SimServers world, ServiceAudit audit, ulong token)
     {
         _world = world;
@@ -62,7 +62,7 @@ internal sealed class SimMaster : IJobHost
 
     public HashSet<FileId> Claims { get; } = [];
 
-    /// <summary>Its jobs end where they are, and the next master begins.</summary>
+    /// <summary>Abandons all running jobs and returns the next master.</summary>
     public SimMaster Fail()
     {
         _world.Note("the master fails");
@@ -124,7 +124,7 @@ internal sealed class SimMaster : IJobHost
         if (value is null && !_world.ReadRows(index, key).Any(row => row.Key.Span.SequenceEqual(key)))
             return;
 
-        // as if the master had failed between a job's end and this write
+        // Simulates a master failure between the end of a job and this write.
         if (value is null && index == ServiceRows.Jobs && _world.Chances.Of(_world.Overtaking))
             return;
 

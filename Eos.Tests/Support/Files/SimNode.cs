@@ -5,7 +5,7 @@ using Eos.Views;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>A machine with one filesystem: what outlasts its processes.</summary>
+/// <summary>A simulated machine with one filesystem. Holds the state that survives process restarts.</summary>
 internal sealed class SimNode
 {
     public const int GroupSize = 5;
@@ -29,7 +29,7 @@ internal sealed class SimNode
 
     public SimDisk Disk { get; }
 
-    /// <summary>Reads the disk without faults, also while no process runs.</summary>
+    /// <summary>A fault-free view of the disk, which also works while no process runs.</summary>
     public PackedDisk Inspector
     {
         get
@@ -40,12 +40,12 @@ internal sealed class SimNode
         }
     }
 
-    /// <summary>The node's own journal.</summary>
+    /// <summary>The state stored in the node's own journal.</summary>
     public FilesystemMemory Memory { get; set; } = FilesystemMemory.Empty;
 
     public SimProcess Process { get; private set; }
 
-    /// <summary>The next death of the process is one of the machine.</summary>
+    /// <summary>Whether the next kill also cuts the machine's power.</summary>
     public bool LosesPower { get; set; }
 
     public void Kill()
@@ -69,13 +69,13 @@ internal sealed class SimNode
     }
 }
 
-/// <summary>One run of a node's process: real handles and a real data server over its filesystem.</summary>
+/// <summary>One run of a node's process, with real handles and a real data server on its filesystem.</summary>
 internal sealed class SimProcess
 {
-    /// <summary>How long a draft of all or nothing waits for its client.</summary>
+    /// <summary>How long an all-or-nothing draft waits for its client to reconnect.</summary>
     public static readonly TimeSpan ResumeTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Its timeouts are of real time, so none may end.</summary>
+    /// <summary>Transfer settings whose timeouts never expire, because they run in real time.</summary>
     public static readonly TransferSettings Settings = TransferSettings.From(
         new Settings(Eos.Kernel.Settings.Reference, "eos.http")
     ) with
@@ -150,7 +150,7 @@ internal sealed class SimProcess
             Every(interval, act);
         });
 
-    /// <summary>The time that is asked for comes from a hash, which differs between runs.</summary>
+    /// <summary>Ignores the requested time, because it derives from a hash that differs between runs.</summary>
     private Task PauseAsync(TimeSpan asked) => _world.Loop.PauseAsync(_world.Chances.Between(20, 1000));
 
     private async Task<string> ReopenAsync(Reopening ask, CancellationToken cancel)

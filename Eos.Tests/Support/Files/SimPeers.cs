@@ -5,7 +5,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>The links from one process to the real data servers of all nodes. They lag and break.</summary>
+/// <summary>Simulated links from one process to the real data servers of all nodes, with delays and failures.</summary>
 internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
 {
     private static readonly PipeOptions Unbounded = new(
@@ -91,7 +91,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         return (link, link.ValueOf(link.Process.Server.Admit(to.Text, operation, to.Position)));
     }
 
-    /// <summary>A body that is broken off never ends well at the server.</summary>
+    /// <summary>Sends a request body. If sending is interrupted, the server always sees an error.</summary>
     private static async Task SendAsync(
         Link link,
         Func<Stream, CancellationToken, Task> write,

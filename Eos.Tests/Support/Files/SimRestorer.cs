@@ -6,7 +6,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>What <see cref="RestoreActor"/> is in a node: it runs the real repairs, each once.</summary>
+/// <summary>Stands in for <see cref="RestoreActor"/>: runs the real repairs, without retries.</summary>
 internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
 {
     private readonly Restorer _restorer = new(fs, new SimPeers(world, () => fs.IsDead));

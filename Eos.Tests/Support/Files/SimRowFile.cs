@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>Rows in a file of a simulated disk. Each change writes the file again, so it fails as that does.</summary>
+/// <summary>A row file on a simulated disk. Each change rewrites the file and can fail like any write.</summary>
 internal sealed class SimRowFile : IRowFile
 {
     private readonly IVolume _volume;

@@ -8,7 +8,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>What <see cref="ScanActor"/> is in a node: it runs the real scanner, which is not paced.</summary>
+/// <summary>Stands in for <see cref="ScanActor"/>: runs the real scanner, without rate limits.</summary>
 internal sealed class SimScanner : IScanNames
 {
     private const ulong IntervalSeconds = 25;

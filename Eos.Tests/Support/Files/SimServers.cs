@@ -11,8 +11,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>
-/// An instance on simulated disks and links. Gateway operations, directory rules, handles, transfers, the rules of
-/// filesystems and their disk code are the real ones.
+/// An instance on simulated disks and links. It runs the real gateway operations, directory rules, handles, transfers,
+/// filesystem rules and disk code.
 /// </summary>
 internal sealed class SimServers
 {
@@ -34,24 +34,24 @@ internal sealed class SimServers
         Loop.After(DirectoryTick, TickDirectories);
     }
 
-    /// <summary>A directory has accepted the bytes of an open.</summary>
+    /// <summary>Raised when a directory has accepted a commit.</summary>
     public event Action<FstProtocol.CommitFile, DirectoryProtocol.OpenRecord>? Committed;
 
-    /// <summary>A handle, named by its capability, has got an open for its changes.</summary>
+    /// <summary>Raised when a handle, identified by its capability, gets an open for its changes.</summary>
     public event Action<string, OpenId>? Reopened;
 
-    /// <summary>Before a directory takes a message of a job or a filesystem.</summary>
+    /// <summary>Raised before a directory handles a message from a job or a filesystem.</summary>
     public event Action<IForDirectory>? Deciding;
 
-    /// <summary>After that.</summary>
+    /// <summary>Raised after a directory has handled a message from a job or a filesystem.</summary>
     public event Action<IForDirectory>? Decided;
 
     public bool HasServices { get; }
 
-    /// <summary>Replicas and stripes up to this size are items of packs.</summary>
+    /// <summary>The max size in bytes of a replica or stripe that is stored in a pack.</summary>
     public int ItemBytes { get; init; }
 
-    /// <summary>Changes what jobs order and directories are told, to take a guard away.</summary>
+    /// <summary>Modifies jobs' orders and messages to directories, in order to disable a safeguard.</summary>
     public Func<object, object> Tamper { get; init; } = message => message;
 
     public NamespaceInMemory Eos { get; } = new();
@@ -62,19 +62,19 @@ internal sealed class SimServers
 
     public IReadOnlyList<SimNode> Nodes { get; }
 
-    /// <summary>What has happened, for whoever looks into a failure.</summary>
+    /// <summary>The trace of the run, for debugging failures.</summary>
     public List<string> Story { get; } = [];
 
     /// <summary>The kinds of work that services have done.</summary>
     public HashSet<string> Work { get; } = [];
 
-    /// <summary>The chance of each message, and of each piece of a transfer, to be lost.</summary>
+    /// <summary>The probability that a message or a piece of a transfer is lost.</summary>
     public double Losing { get; set; }
 
-    /// <summary>The chance of a change of places to be so late that clients and later masters come first.</summary>
+    /// <summary>The probability that clients and later masters overtake a delayed location change.</summary>
     public double Overtaking { get; set; }
 
-    /// <summary>What the loss looks like to a transfer.</summary>
+    /// <summary>The error that a transfer gets when data is lost.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
 
     public SimNode this[FsId fs] => Nodes[(int)fs.Value - 1];
@@ -93,7 +93,7 @@ internal sealed class SimServers
         Note($"{kind}: {what}");
     }
 
-    /// <summary>A job begins to read, write or remove a file.</summary>
+    /// <summary>Signals that a job has started to read, write or remove a file.</summary>
     public void NoteBusyJob()
     {
         if (_busyJob is { } awaited)
@@ -106,7 +106,7 @@ internal sealed class SimServers
     public ImmutableArray<KvRow> ReadRows(string index, byte[] prefix) =>
         Eos.Do(context => context.ReadRowsAsync(index, prefix, default, 1000))!.Rows;
 
-    /// <summary>Asks the gateway, whose orders go to the filesystems.</summary>
+    /// <summary>Sends a request to the gateway and forwards the resulting orders to the filesystems.</summary>
     public IFinal Ask(Func<Head, IRequest> request, uint uid = 0)
     {
         var answer = Eos.Do(request, uid);
@@ -117,7 +117,7 @@ internal sealed class SimServers
         return answer;
     }
 
-    /// <summary>Null: there is no such file.</summary>
+    /// <summary>Returns the record of a file, or null if it does not exist.</summary>
     public FileRecord? Find(string path) => (Ask(h => new Inform(h, path)) as FileInformation)?.File;
 
     public string Reopen(Reopening ask)
@@ -142,7 +142,7 @@ internal sealed class SimServers
         }
     }
 
-    /// <summary>A message that lags, and may be lost.</summary>
+    /// <summary>Simulates a message, which may be delayed or lost.</summary>
     public void Send(Action arrive) =>
         Loop.Start(async () =>
         {

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>What <see cref="SweepActor"/> is in a node.</summary>
+/// <summary>Stands in for <see cref="SweepActor"/> in the simulation.</summary>
 internal sealed class SimSweep(SimServers world, SimFilesystem fs)
 {
     private static readonly SweepSettings Settings = SimFilesystem.Settings.Sweep;

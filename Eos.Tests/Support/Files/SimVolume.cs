@@ -3,13 +3,13 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>A simulated disk as one run of a process has it. When the process is dead, every call fails.</summary>
-/// <param name="dies">Is called when the fuse burns; null: this is an inspector, whose calls never fail.</param>
+/// <summary>A simulated disk as seen by one run of a process. Once the process is dead, every call fails.</summary>
+/// <param name="dies">Called when the simulated crash occurs; null for an inspector, whose calls never fail.</param>
 internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
 {
     public bool IsDead { get; set; }
 
-    /// <summary>The process dies at the call of this number from now; 0: at none.</summary>
+    /// <summary>The number of calls until the process crashes, or 0 for no crash.</summary>
     public int Fuse { get; set; }
 
     public Guid Boot => own.Boot;
@@ -125,7 +125,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     public (ulong Free, ulong Device) FindRoom(string root)
     {
         MayFail();
-        return ((ulong)Disk.Free, (ulong)Environment.CurrentManagedThreadId); // runs on other threads share no lock
+        return ((ulong)Disk.Free, (ulong)Environment.CurrentManagedThreadId); // Parallel runs must not share a lock.
     }
 
     private static IOException Failure(Errno why) => new($"the simulated disk says: {why.Text()}", (int)why);
@@ -137,7 +137,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         Disk.Add(path, inode);
     }
 
-    /// <param name="begin">What a call that fails has done before.</param>
+    /// <param name="begin">The partial effect of the call if it fails.</param>
     private void MayFail(Action? begin = null)
     {
         if (IsDead)
@@ -175,7 +175,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
         {
             var bytes = pieces is [var only] ? only : (byte[])[.. pieces[0].Span, .. pieces[1].Span];
-            Begin(() => // a write is torn between pages only
+            Begin(() => // A write is torn only at a page boundary.
             {
                 var end = (at + disk.Chances.Below(Math.Max(1, bytes.Length))) / SimInode.PageSize * SimInode.PageSize;
                 Put(bytes[..(int)Math.Max(0, end - at)], at);

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>Uploads a whole file in order. Some announce a size or a checksum that their bytes do not have.</summary>
+/// <summary>Uploads a whole file sequentially. Some uploads declare a wrong size or checksum.</summary>
 internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, string name)
     : SimClient(film, redirect, name)
 {
@@ -64,7 +64,7 @@ internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, str
     }
 }
 
-/// <summary>Changes a file in place without a draft. After a refusal it tries on, as careless programs do.</summary>
+/// <summary>Updates a file in place without a draft. Continues after an error, as careless programs do.</summary>
 internal sealed class UpdatingClient(OpenFilesFilm film, Redirect redirect, string name)
     : SimClient(film, redirect, name)
 {

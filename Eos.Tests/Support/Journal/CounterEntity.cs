@@ -7,9 +7,9 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A sharded persistent counter. Messages are texts "id:word": add, get, where, passivate, die, stay (ignore being told
-/// to stop), linger (stop only when the ledger says so); answers are texts. Each start and end is entered in a ledger
-/// of the process, so that two activations of one id are seen.
+/// A sharded persistent counter. Messages are strings "id:command", with the commands add, get, where, passivate, die,
+/// stay (ignore stop requests) and linger (stop only when the ledger allows it). Replies are strings. Starts and stops
+/// are recorded in an in-process ledger, to detect duplicate activations.
 /// </summary>
 public sealed class CounterEntity : ReceivePersistentActor
 {
@@ -30,7 +30,7 @@ public sealed class CounterEntity : ReceivePersistentActor
 
     public override string PersistenceId { get; }
 
-    /// <summary>Starts the counters of a type on a node.</summary>
+    /// <summary>Starts the counters' shard region on a node.</summary>
     public static IActorRef Start(
         ActorSystem node,
         Ledger ledger,
@@ -112,7 +112,7 @@ public sealed class CounterEntity : ReceivePersistentActor
             ((string)message)[(((string)message).IndexOf(':') + 1)..];
     }
 
-    /// <summary>Who is active now, and whether anybody was ever active twice at a time.</summary>
+    /// <summary>Tracks which entities are active, and whether any ever had two activations at once.</summary>
     public sealed class Ledger
     {
         private readonly ConcurrentDictionary<string, int> active = new();
@@ -128,7 +128,7 @@ public sealed class CounterEntity : ReceivePersistentActor
 
         public int StartsOf(string id) => starts.GetValueOrDefault(id);
 
-        /// <summary>Lets those that linger stop.</summary>
+        /// <summary>Allows lingering entities to stop.</summary>
         public void Release() => release.SetResult("go");
 
         public bool WasToldToStop(string id) => toldToStop.ContainsKey(id);

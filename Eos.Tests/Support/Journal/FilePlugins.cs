@@ -2,7 +2,7 @@ using Eos.Journal;
 
 namespace Eos.Tests.Support;
 
-/// <summary>HOCON that makes a node's own file the default for journal and snapshots.</summary>
+/// <summary>Builds HOCON that makes a node's own file the default journal and snapshot store.</summary>
 public static class FilePlugins
 {
     private const string AsDefault = $$"""
@@ -20,7 +20,7 @@ public static class FilePlugins
             {{OwnJournal.SnapshotsId}}.file = "{{file}}"
             """;
 
-    /// <summary>The same as programs for `cf1843e` say it.</summary>
+    /// <summary>Returns the same configuration with the class names used at commit <c>cf1843e</c>.</summary>
     public static string ByEarlierClasses(string file) =>
         $$"""
             {{AsDefault}}

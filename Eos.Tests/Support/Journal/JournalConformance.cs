@@ -4,13 +4,13 @@ using Akka.Persistence;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What every journal must do, by its protocol alone.</summary>
+/// <summary>The conformance tests that every journal must pass. They use only the journal protocol.</summary>
 public abstract class JournalConformance : JournalTest
 {
-    /// <summary>False for what forgets everything with its actor system, and takes a number twice.</summary>
+    /// <summary>False if the journal is lost with its actor system and accepts duplicate sequence numbers.</summary>
     protected virtual bool IsDurable => true;
 
-    /// <summary>Whom the journal names as the writer of an event that this one has sent.</summary>
+    /// <summary>Returns the writer id that the journal reports for an event sent with the given writer id.</summary>
     protected virtual string StoredWriter(string sent) => sent;
 
     [Fact]

@@ -6,7 +6,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// What a journal ought to be, with holders that come and go and whose entries arrive late and in any order.
+/// A reference model of a journal whose lease holders change and whose entries arrive late and reordered.
 /// </summary>
 internal sealed class JournalModel
 {

@@ -4,7 +4,7 @@ using Akka.Persistence;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Talks to a journal by its protocol. A subclass says how the journal is configured.</summary>
+/// <summary>Base class for tests that use the journal protocol directly. Subclasses configure the journal.</summary>
 public abstract class JournalTest : IAsyncLifetime
 {
     private readonly HashSet<string> _known = [];
@@ -47,7 +47,7 @@ public abstract class JournalTest : IAsyncLifetime
         Started();
     }
 
-    /// <summary>The system has started; nothing has been asked of the journal yet.</summary>
+    /// <summary>Called after the actor system has started, before the first request to the journal.</summary>
     protected virtual void Started() { }
 
     protected async Task RestartSystem()
@@ -72,14 +72,14 @@ public abstract class JournalTest : IAsyncLifetime
         return _instance;
     }
 
-    /// <summary>As persistent actors do: nobody writes under an id without having asked for what is there.</summary>
+    /// <summary>Replays an id before its first write, as a persistent actor would.</summary>
     private void Recover(string id)
     {
         if (_known.Add(id))
             Journal.Tell(new ReplayMessages(0, 0, 0, id, ActorRefs.Nobody));
     }
 
-    /// <summary>Stores events first..last of an id, each as a write of its own.</summary>
+    /// <summary>Stores the events <c>first</c> to <c>last</c> of an id, each as a separate atomic write.</summary>
     protected async Task Write(string id, long first, long last, string writer = "w")
     {
         var numbers = Enumerable.Range(0, (int)(last - first + 1)).Select(i => first + i).ToArray();
@@ -97,7 +97,7 @@ public abstract class JournalTest : IAsyncLifetime
         return answers;
     }
 
-    /// <summary>What a replay gives, and the highest number it ends with.</summary>
+    /// <summary>Replays an id and returns the payloads and the highest sequence number.</summary>
     protected async Task<(object[] Payloads, long Highest)> Replay(
         string id,
         long from = 1,

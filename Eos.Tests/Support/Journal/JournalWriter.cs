@@ -4,8 +4,8 @@ using Akka.Persistence;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A process whose persistent actors write to one file without end. It says <c>ACK id number</c> for every
-/// event stored and <c>FAIL id</c> when a write fails; it ends when standard input closes.
+/// A process whose persistent actors write to one file continuously. It prints <c>ACK id number</c> for each stored
+/// event and <c>FAIL id</c> for a failed write, and exits when standard input closes.
 /// </summary>
 internal static class JournalWriter
 {

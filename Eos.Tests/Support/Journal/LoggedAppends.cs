@@ -5,8 +5,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Finds the journal commits in a Raft log. A test that counts commits selects its own among them, because the length
-/// of the log also grows with time.
+/// Finds the journal commits in a Raft log. Tests count their own commits among these, because the log also grows with
+/// time.
 /// </summary>
 internal static class LoggedAppends
 {
@@ -27,7 +27,7 @@ internal static class LoggedAppends
         return appends;
     }
 
-    /// <summary>Reads the log of a node that does not run.</summary>
+    /// <summary>Reads the journal commits from the log file of a stopped node.</summary>
     public static async Task<List<AppendJournal>> ReadAsync(string file)
     {
         var found = new TaskCompletionSource<RaftLogSlice>(TaskCreationOptions.RunContinuationsAsynchronously);

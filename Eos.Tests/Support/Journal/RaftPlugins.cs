@@ -4,12 +4,12 @@ using Akka.Persistence;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A group of one member below a folder, for actor systems that come one after the other, with journal and snapshots in
-/// it.
+/// A single-member Raft group in a temporary folder, which stores the journal and snapshots of successive actor
+/// systems.
 /// </summary>
 public sealed class RaftPlugins : IDisposable
 {
-    /// <summary>Over hocon/akka.conf, which has the plugins' classes and the phase in which a member ends.</summary>
+    /// <summary>Extends hocon/akka.conf, which has the plugin classes and the member's shutdown phase.</summary>
     public static readonly string Hocon =
         File.ReadAllText(RepositoryFile.Path("hocon/akka.conf"))
         + "\n"
@@ -26,7 +26,7 @@ public sealed class RaftPlugins : IDisposable
     private readonly HashSet<string> _known = [];
     private Task _member = Task.CompletedTask;
 
-    /// <summary>Starts the member in that system; what is asked of it meanwhile waits.</summary>
+    /// <summary>Starts the member in the given actor system. Requests wait until it is ready.</summary>
     public void Start(ActorSystem system)
     {
         _known.Clear();
@@ -38,7 +38,7 @@ public sealed class RaftPlugins : IDisposable
         );
     }
 
-    /// <summary>Claims an id as the recovery of its actor does.</summary>
+    /// <summary>Claims a persistence id, as the recovery of its actor would.</summary>
     public async Task Recover(ActorSystem system, string id)
     {
         if (!_known.Add(id))

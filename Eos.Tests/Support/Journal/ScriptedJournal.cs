@@ -6,14 +6,14 @@ using Akka.Persistence.Journal;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A journal in memory that obeys the events: a write with "fail" in it fails, an atomic write with "reject" is
-/// rejected. While held, writes wait. It tells a collector, if given one, of each write and replay.
+/// An in-memory journal controlled by its events: a write containing "fail" fails, and an atomic write containing
+/// "reject" is rejected. It can hold writes, and report each write and replay to a probe.
 /// </summary>
 public sealed class ScriptedJournal : WriteJournalBase
 {
     public const string Id = "test.scripted-journal";
 
-    /// <summary>The same, but who waits for a replay gives up soon.</summary>
+    /// <summary>The plugin id of the same journal with a short recovery timeout.</summary>
     public const string ShortTimeouts = "test.impatient-journal";
 
     public static readonly Config Config = """
@@ -29,13 +29,13 @@ public sealed class ScriptedJournal : WriteJournalBase
         }
         """;
 
-    /// <summary>Tell of writes and replays; sent back as an acknowledgement.</summary>
+    /// <summary>Makes the journal report writes and replays. Echoed back as an acknowledgement.</summary>
     public sealed record Watch(IActorRef Report) : INoSerializationVerificationNeeded;
 
-    /// <summary>From now on writes wait; sent back as an acknowledgement.</summary>
+    /// <summary>Makes the journal hold all further writes. Echoed back as an acknowledgement.</summary>
     public sealed record Hold : INoSerializationVerificationNeeded;
 
-    /// <summary>Writes that wait, and those to come, go on.</summary>
+    /// <summary>Makes the journal process the held writes and stop holding new ones.</summary>
     public sealed record Release : INoSerializationVerificationNeeded;
 
     private readonly Dictionary<string, List<IPersistentRepresentation>> _events = [];
@@ -126,7 +126,7 @@ public sealed class ScriptedJournal : WriteJournalBase
         m.PersistentActor.Tell(new RecoverySuccess(Stream(m.PersistenceId).LastOrDefault()?.SequenceNr ?? 0));
     }
 
-    /// <summary>The event is the word, or the making of a directory of that name.</summary>
+    /// <summary>Checks whether an event is the given string, or the creation of a directory with that name.</summary>
     private static bool Says(IPersistentRepresentation e, string arg) =>
         e.Payload as string == arg
         || (e.Payload is Eos.Namespace.DirectoryProtocol.ChildAdded child && child.Name == arg);

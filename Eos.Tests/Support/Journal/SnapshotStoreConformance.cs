@@ -4,13 +4,13 @@ using Akka.Persistence;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What every snapshot store must do, by its protocol alone. A subclass says how it is configured.</summary>
+/// <summary>The conformance tests that every snapshot store must pass. Subclasses configure the store.</summary>
 public abstract class SnapshotStoreConformance : IAsyncLifetime
 {
     /// <summary>HOCON that makes the store under test the default snapshot store.</summary>
     protected abstract string Hocon { get; }
 
-    /// <summary>False for what forgets everything with its actor system.</summary>
+    /// <summary>False for a store that loses its data with its actor system.</summary>
     protected virtual bool IsDurable => true;
 
     protected ActorSystem System { get; private set; } = null!;
@@ -44,10 +44,10 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
         Started();
     }
 
-    /// <summary>The system has started; nothing has been asked of the store yet.</summary>
+    /// <summary>Called after the actor system has started, before the first request to the store.</summary>
     protected virtual void Started() { }
 
-    /// <summary>The test is about to write snapshots of that id.</summary>
+    /// <summary>Called before the test saves a snapshot of the given id.</summary>
     protected virtual Task Introduce(string id) => Task.CompletedTask;
 
     protected async Task<SnapshotMetadata> Save(string id, long number, object snapshot)

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>HOCON that puts journal and snapshots into one SQLite file.</summary>
+/// <summary>Builds HOCON that stores the journal and snapshots in one SQLite file.</summary>
 public static class SqlitePlugins
 {
     public static string Hocon(string file) =>

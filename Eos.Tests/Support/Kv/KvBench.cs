@@ -6,7 +6,7 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A machine on a table: entries in, replies out as text (`+OK`, `:1`, `$bytes`, `nil`, `[..]`, `-ERR ..`).
+/// Runs a key-value state machine in memory and returns replies as text, such as <c>+OK</c> or <c>nil</c>.
 /// </summary>
 internal sealed class KvBench
 {
@@ -18,7 +18,7 @@ internal sealed class KvBench
 
     public KvBench() => Machine = new KvMachine(Store);
 
-    /// <summary>One command, words parted by spaces; `''` is an empty word.</summary>
+    /// <summary>Applies one command. Arguments are separated by spaces; <c>''</c> is an empty argument.</summary>
     public string Do(string command) => Apply(Together(command)).Replies.Single().ToString();
 
     public static UserCommands Together(params string[] commands) => new([.. commands.Select(RequestOf)]);
@@ -29,20 +29,20 @@ internal sealed class KvBench
 
     public Reply ReadReply(Request request) => Ask<Replies>(new UserReads([request])).Values.Single();
 
-    /// <summary>What came of an entry of the system, which must be of that kind.</summary>
+    /// <summary>Applies a system entry and asserts the type of its response.</summary>
     public T Give<T>(IEntry entry)
         where T : IAnswer => Assert.IsType<T>(Apply(entry).Answer);
 
     public T Ask<T>(IQuestion question)
         where T : IAnswer => Assert.IsType<T>(Machine.Answer(question, Now));
 
-    /// <summary>The same store under a new machine, as after a restart.</summary>
+    /// <summary>Creates a new state machine on the same store, as after a restart.</summary>
     public void Restart() => Machine = new KvMachine(Store);
 
     public static Request RequestOf(string command) =>
         Request.FromWords(command.Split(' ').Select(w => w == "''" ? "" : w));
 
-    /// <summary>Each line: a command, `=>`, its reply.</summary>
+    /// <summary>Runs a script whose lines have the form <c>command =&gt; expected reply</c>.</summary>
     public void Play(string script)
     {
         foreach (var line in script.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))

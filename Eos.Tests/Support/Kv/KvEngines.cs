@@ -6,8 +6,8 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What an engine tells its member, written down.</summary>
-/// <param name="say">Gets most of it as lines, too.</param>
+/// <summary>Records the notifications that an engine sends to its Raft member.</summary>
+/// <param name="say">Also receives most notifications, as lines of text.</param>
 internal sealed class EngineEar(Action<string>? say = null) : IStateMachineOwner
 {
     private readonly ConcurrentQueue<SnapshotInfo> _kept = [];
@@ -21,7 +21,7 @@ internal sealed class EngineEar(Action<string>? say = null) : IStateMachineOwner
     public IReadOnlyCollection<Exception?> SnapshotsSaid => _snapshots;
     public Exception? Failure { get; private set; }
 
-    /// <summary>The log from an entry on, for an engine whose disk loses something.</summary>
+    /// <summary>Supplies the log from an index, for an engine that rereads it after a disk failure.</summary>
     public Func<LogIndex, IEnumerable<LogBatch>> Log { get; set; } = _ => [];
 
     public void Applied(LogIndex upTo) => Volatile.Write(ref _applied, upTo.Value);
@@ -62,7 +62,7 @@ internal sealed class EngineEar(Action<string>? say = null) : IStateMachineOwner
     private void Say(string line) => say?.Invoke(line.ReplaceLineEndings(" "));
 }
 
-/// <summary>A log for one engine: batches follow each other, their entries are commands in words.</summary>
+/// <summary>Feeds an engine with consecutive log batches whose entries are given as command lines.</summary>
 internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -70,15 +70,15 @@ internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
     private readonly ConcurrentQueue<LogBatch> _log = [];
     private LogIndex _last = new(after);
 
-    /// <summary>See <see cref="EngineEar.Log"/>.</summary>
+    /// <summary>Returns the batches from a given index, for <see cref="EngineEar.Log"/>.</summary>
     public IEnumerable<LogBatch> From(LogIndex index) => _log.Where(batch => batch.First >= index);
 
     public LogIndex Last => _last;
 
-    /// <summary>One batch as another member would send it, an entry for each command.</summary>
+    /// <summary>Applies a batch as if another member had proposed it, with one entry per command.</summary>
     public void Foreign(params string[] commands) => engine.Apply(Batch(Entries(commands)), null);
 
-    /// <summary>One batch that was proposed here; each entry's fate.</summary>
+    /// <summary>Applies a locally proposed batch and returns the outcome of each entry.</summary>
     public async Task<KvFate[]> Own(params string[] commands)
     {
         var fates = commands
@@ -89,7 +89,7 @@ internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
         return await Task.WhenAll(fates.Select(f => f.Task)).WaitAsync(Timeout);
     }
 
-    /// <summary>One batch that was proposed here.</summary>
+    /// <summary>Applies a locally proposed batch.</summary>
     public void Own(params KvSubmission[] submissions) => engine.Apply(Batch(submissions), submissions);
 
     public void Marker() => engine.Apply(Next(1, BatchKind.Marker, default, null), null);

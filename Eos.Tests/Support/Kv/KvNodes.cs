@@ -5,7 +5,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A node on loopback with a member of the group, or without one, that can end and come back.</summary>
+/// <summary>A restartable node on loopback, with or without a member of the Raft group.</summary>
 public sealed class KvNode(int port, string folder, bool isMember, string hocon)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -47,7 +47,7 @@ public sealed class KvNode(int port, string folder, bool isMember, string hocon)
     public Task<MemberStatus> Describe() => Member.Ask<MemberStatus>(new DescribeMember(), Timeout);
 }
 
-/// <summary>Nodes with one group.</summary>
+/// <summary>A set of nodes that share one Raft group.</summary>
 public sealed class KvNodes : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -61,7 +61,7 @@ public sealed class KvNodes : IAsyncDisposable
         All = [.. ports.Select((port, i) => new KvNode(port, _folder.Of($"{port}"), i < members, config))];
     }
 
-    /// <summary>Members first.</summary>
+    /// <summary>All nodes, with the group members first.</summary>
     public IReadOnlyList<KvNode> All { get; }
 
     public KvNode this[int index] => All[index];
@@ -73,7 +73,7 @@ public sealed class KvNodes : IAsyncDisposable
         return nodes;
     }
 
-    /// <summary>Waits until one of these leads, and gives it.</summary>
+    /// <summary>Waits for a leader among the given nodes, or else all running members, and returns it.</summary>
     public async Task<KvNode> Leader(params KvNode[] among)
     {
         KvNode? leader = null;

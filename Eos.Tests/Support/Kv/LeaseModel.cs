@@ -5,7 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>What leases ought to be: a list of grants, of which one at most holds for a name at any time.</summary>
+/// <summary>A reference model of leases, in which at most one grant per name is valid at any time.</summary>
 internal sealed class LeaseModel
 {
     private sealed record Grant(string Name, string Holder, ulong Token, TimeSpan Until, Fence? Session);

@@ -7,8 +7,8 @@ using Eos.Raft;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A group of one machine in memory, on a thread of its own. It can be made to hold its answers, to lose its leadership
-/// and to lose track of writes.
+/// An in-memory stand-in for a Raft group: one state machine on its own thread. Tests can make it delay responses, lose
+/// leadership, and report the outcome of writes as unknown.
 /// </summary>
 internal sealed class LocalGroup : IGroup, IDisposable
 {
@@ -32,30 +32,30 @@ internal sealed class LocalGroup : IGroup, IDisposable
             IsBackground = true,
         }.Start();
 
-    /// <summary>Hears what entries publish.</summary>
+    /// <summary>Receives the messages that entries publish.</summary>
     public Action<ImmutableArray<Publication>>? Published { get; set; }
 
     public GroupView View { get; set; } = new(true, "127.0.0.1:7777");
 
-    /// <summary>Writes happen, but nobody learns of it.</summary>
+    /// <summary>Whether writes are applied but reported as having an unknown outcome.</summary>
     public bool Forgets { get; set; }
 
-    /// <summary>Entries applied so far, each with the number of its commands.</summary>
+    /// <summary>The number of commands in each entry applied so far.</summary>
     public ConcurrentQueue<int> Entries { get; } = new();
 
-    /// <summary>Questions answered so far, each with the number of its commands.</summary>
+    /// <summary>The number of commands in each query answered so far.</summary>
     public ConcurrentQueue<int> Questions { get; } = new();
 
-    /// <summary>Entries that wait to be applied.</summary>
+    /// <summary>The number of entries waiting to be applied.</summary>
     public int Writing => Volatile.Read(ref _writing);
 
-    /// <summary>A write and a question have been under way together.</summary>
+    /// <summary>Whether a write and a query have ever been in flight at the same time.</summary>
     public bool HasMixed { get; private set; }
 
-    /// <summary>What was asked by AdministerAsync.</summary>
+    /// <summary>The names of the commands passed to <see cref="AdministerAsync"/>.</summary>
     public ConcurrentQueue<string> Administered { get; } = new();
 
-    /// <summary>Answers wait until <see cref="Release"/>.</summary>
+    /// <summary>Delays all responses until <see cref="Release"/> is called.</summary>
     public void Hold() => _goes.Reset();
 
     public void Release() => _goes.Set();
@@ -128,7 +128,7 @@ internal sealed class LocalGroup : IGroup, IDisposable
         return Task.FromResult(Reply.Ok);
     }
 
-    /// <summary>What cluster commands show.</summary>
+    /// <summary>The view that cluster commands return.</summary>
     public ClusterView Cluster { get; set; } = ClusterView.Nobody;
 
     public Task<ClusterView> ClusterAsync(CancellationToken connection) => Task.FromResult(Cluster);

@@ -1,17 +1,15 @@
 namespace Eos.Tests.Support;
 
-/// <summary>
-/// A test that needs redis-cli and redis-benchmark: skipped without them.
-/// </summary>
+/// <summary>A test that is skipped unless redis-cli and redis-benchmark are installed.</summary>
 public sealed class RedisToolsFactAttribute : FactAttribute
 {
     public RedisToolsFactAttribute() => Skip = RedisTools.Missing;
 }
 
-/// <summary>Redis' own programs, as users have them.</summary>
+/// <summary>Runs the standard Redis command line tools.</summary>
 internal static class RedisTools
 {
-    /// <summary>Why they cannot be used; null if they can, or must.</summary>
+    /// <summary>The reason to skip tests that need the Redis tools, or null if they are installed.</summary>
     public static string? Missing =>
         Child.Missing(
             "needs redis-cli and redis-benchmark (Debian package redis-tools)",
@@ -19,7 +17,7 @@ internal static class RedisTools
             "redis-benchmark"
         );
 
-    /// <summary>What redis-cli prints, without the end of the last line.</summary>
+    /// <summary>Runs redis-cli and returns its output without trailing newlines.</summary>
     public static async Task<string> CliAsync(int port, params string[] args)
     {
         var outcome = await Child.RunAsync("redis-cli", ["-p", $"{port}", .. args]);

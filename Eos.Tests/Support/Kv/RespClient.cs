@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A Redis client that says what a test wants, at the pace it wants, and reads answers one by one.</summary>
+/// <summary>A low-level Redis client that sends arbitrary bytes at any pace and reads replies one at a time.</summary>
 internal sealed class RespClient : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -22,7 +22,7 @@ internal sealed class RespClient : IDisposable
         return client;
     }
 
-    /// <summary>The bytes of a command.</summary>
+    /// <summary>Encodes a command in RESP.</summary>
     public static byte[] Command(params string[] args) => Command(args.Select(Encoding.UTF8.GetBytes).ToArray());
 
     public static byte[] Command(params byte[][] args)
@@ -46,14 +46,14 @@ internal sealed class RespClient : IDisposable
 
     public Task SendAsync(string text) => SendAsync(Encoding.Latin1.GetBytes(text));
 
-    /// <summary>Says a line of words and reads the answer, in the notation of <see cref="Show"/>.</summary>
+    /// <summary>Sends a space-separated command and returns the reply, formatted as by <see cref="TryShow"/>.</summary>
     public async Task<string> AskAsync(string line)
     {
         await SendAsync(Command(line.Split(' ').Select(w => w == "''" ? "" : w).ToArray()));
         return await ReadAsync();
     }
 
-    /// <summary>The next answer as text.</summary>
+    /// <summary>Reads the next reply and returns it as text.</summary>
     public async Task<string> ReadAsync()
     {
         while (true)
@@ -69,7 +69,7 @@ internal sealed class RespClient : IDisposable
         }
     }
 
-    /// <summary>Whether nothing but the end comes any more.</summary>
+    /// <summary>Checks whether the server closes the connection without sending more data.</summary>
     public async Task<bool> IsClosedAsync()
     {
         while (_rest.Length == 0)
@@ -78,7 +78,7 @@ internal sealed class RespClient : IDisposable
         return false;
     }
 
-    /// <summary>The client says no more.</summary>
+    /// <summary>Shuts down the sending side of the connection.</summary>
     public void Finish() => _socket.Shutdown(SocketShutdown.Send);
 
     public void Dispose() => _socket.Dispose();
@@ -107,8 +107,8 @@ internal sealed class RespClient : IDisposable
     }
 
     /// <summary>
-    /// Answers as the machine's tests write them: +OK -ERR… :1 $text nil [a b], and {a b} for a map, ~(a b) for a set,
-    /// >(a b) for a push, =text for text.
+    /// Formats a reply as the state machine's tests do: +OK, -ERR…, :1, $text, nil, [a b], {a b} for a map, ~(a b) for
+    /// a set, <c>&gt;(a b)</c> for a push, and =text for a verbatim string.
     /// </summary>
     private static bool TryShow(ReadOnlySpan<byte> bytes, ref int at, out string text)
     {

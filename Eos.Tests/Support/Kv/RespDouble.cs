@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A Redis endpoint before a group in memory.</summary>
+/// <summary>A Redis endpoint in front of an in-memory group.</summary>
 internal sealed class RespDouble : IAsyncDisposable
 {
     private RespDouble(LocalGroup group, RespServer server, MovedClock clock)
@@ -20,7 +20,7 @@ internal sealed class RespDouble : IAsyncDisposable
 
     public MovedClock Clock { get; }
 
-    /// <param name="settings">HOCON below eos.resp.</param>
+    /// <param name="settings">HOCON settings within <c>eos.resp</c>.</param>
     public static async Task<RespDouble> StartAsync(string settings = "")
     {
         var group = new LocalGroup();
@@ -30,7 +30,7 @@ internal sealed class RespDouble : IAsyncDisposable
         return new RespDouble(group, server, clock);
     }
 
-    /// <param name="settings">HOCON below eos.resp.</param>
+    /// <param name="settings">HOCON settings within <c>eos.resp</c>.</param>
     public static RespSettings SettingsOf(string settings) =>
         RespSettings.From(
             new Eos.Kernel.Settings(
@@ -50,7 +50,7 @@ internal sealed class RespDouble : IAsyncDisposable
         Group.Dispose();
     }
 
-    /// <summary>The machine's clock, as much later as a test says.</summary>
+    /// <summary>The system clock plus an offset that the test sets.</summary>
     public sealed class MovedClock : IClock
     {
         public TimeSpan By { get; set; }

@@ -7,14 +7,14 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A member of a group with a Redis endpoint, in an actor system of its own.</summary>
+/// <summary>A Raft group member with a Redis endpoint, in its own actor system.</summary>
 internal sealed class RespMember(int port, string folder, string hocon) : IAsyncDisposable
 {
     private static ulong _seed;
 
     public MemberId Id { get; } = new($"127.0.0.1:{port}");
 
-    /// <summary>Where its files are.</summary>
+    /// <summary>The member's data folder.</summary>
     public string Folder => folder;
 
     public string Redis => $"127.0.0.1:{Endpoint.Port}";
@@ -55,7 +55,7 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
 
     public Task<RespClient> ConnectAsync() => RespClient.ConnectAsync(Endpoint.Port);
 
-    /// <summary>One command on a connection of its own.</summary>
+    /// <summary>Sends one command on a new connection and returns the reply.</summary>
     public async Task<string> AskAsync(string line)
     {
         using var client = await ConnectAsync();
@@ -71,7 +71,7 @@ internal sealed class RespMember(int port, string folder, string hocon) : IAsync
     }
 }
 
-/// <summary>Members with Redis endpoints on loopback.</summary>
+/// <summary>A Raft group whose members have Redis endpoints on loopback.</summary>
 internal sealed class RespGroup : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -93,7 +93,7 @@ internal sealed class RespGroup : IAsyncDisposable
         return group;
     }
 
-    /// <summary>One more member that is not among the founders, started.</summary>
+    /// <summary>Starts an additional member that is not one of the founders.</summary>
     public async Task<RespMember> StartOutsiderAsync()
     {
         var member = Add(FreePort.Take(1)[0], [.. _members.Select(m => int.Parse(m.Id.Value.Split(':')[1]))]);
@@ -101,7 +101,7 @@ internal sealed class RespGroup : IAsyncDisposable
         return member;
     }
 
-    /// <summary>The member that answers as leader, and the others in order.</summary>
+    /// <summary>Waits for a leader that serves reads, and returns it and the other members in order.</summary>
     public async Task<(RespMember Leader, RespMember[] Followers)> LeaderAsync(params RespMember[] notThese)
     {
         RespMember? leader = null;

@@ -3,8 +3,8 @@ using System.Text;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A client's view of the answers: strings, numbers, null, truth, and lists of them; the kind of an aggregate is its
-/// first item.
+/// Parses RESP replies into strings, numbers, null, booleans and lists. The first item of a list is the type character
+/// of the aggregate.
 /// </summary>
 internal static class RespReplies
 {

@@ -4,8 +4,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Two states in a process whose disk may fail: told by lines what to do, it says what came of it. `set KEY VALUE`
-/// applies an entry, `checkpoint FOLDER` copies, `export` asks for a snapshot, `import` gives it to the other state.
+/// A console for disk failure tests, with two states. <c>set KEY VALUE</c> applies an entry, <c>checkpoint FOLDER</c>
+/// copies, <c>export</c> takes a snapshot, <c>import</c> gives it to the other state.
 /// </summary>
 internal static class StateConsole
 {

@@ -5,9 +5,9 @@ using static Eos.Kv.KvProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A process that applies a log without end to a state, from where the state stands, and says <c>AT index</c> for what
-/// is applied, and what the engine tells. The log is the same in every life, and no entry of it can be applied twice or
-/// left out without a trace.
+/// A process that applies an endless log to a state, resuming at the state's position. It prints <c>AT index</c> for
+/// its progress, and the engine's notifications. The log is the same in every run, and an entry that is repeated or
+/// skipped always leaves a trace.
 /// </summary>
 internal static class StateFeeder
 {

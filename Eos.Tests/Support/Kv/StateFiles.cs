@@ -6,7 +6,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Support;
 
-/// <summary>State files for tests: small bounds, so that much happens with few rows.</summary>
+/// <summary>Creates state files with small limits, so that a few rows exercise many code paths.</summary>
 internal static class StateFiles
 {
     public const string Cluster = "cluster";
@@ -17,7 +17,7 @@ internal static class StateFiles
         new MemberId("c:1"),
     ]);
 
-    /// <summary>As the reference says, but for these.</summary>
+    /// <summary>Returns the test settings, with the given HOCON overrides.</summary>
     public static StateSettings Knobs(string changes = "") =>
         StateSettings.From(
             new Settings(
@@ -40,7 +40,7 @@ internal static class StateFiles
     public static KvEngine Engine(string file, IStateMachineOwner owner, string changes = "") =>
         KvEngine.Open(file, Cluster, Founders, Knobs(changes), digestInterval: 10, owner);
 
-    /// <summary>Makes a file that is closed one of format 1, with the same rows.</summary>
+    /// <summary>Converts a closed state file to format 1, keeping its rows.</summary>
     public static void MakeOld(string file)
     {
         using var db = SqliteFile.Open(file, create: false, TimeSpan.Zero);
@@ -55,14 +55,14 @@ internal static class StateFiles
         db.Run("COMMIT");
     }
 
-    /// <summary>All large rows are where they are found quickly.</summary>
+    /// <summary>Checks whether all large rows have been moved to their own tables.</summary>
     public static bool IsConverted(string file)
     {
         using var db = SqliteFile.Open(file, create: false, TimeSpan.FromSeconds(5));
         return !StateConversion.IsUnderWay(db);
     }
 
-    /// <summary>The end of a batch of one entry.</summary>
+    /// <summary>Seals a batch of one entry at the given index.</summary>
     public static void Seal(this StateFile state, ulong index) =>
         state.Seal(
             new LogBatch(

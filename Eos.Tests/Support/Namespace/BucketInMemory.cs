@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A bucket of a user in a namespace without actors, asked as the ports of S3 ask.</summary>
+/// <summary>A user's S3 bucket in an in-memory namespace, accessed as the S3 endpoint would.</summary>
 internal sealed class BucketInMemory
 {
     public const string Path = "/eos/dev/b";
@@ -37,7 +37,7 @@ internal sealed class BucketInMemory
 
     public KeyAddress At(string key) => new(Path, _id ??= Record.Id, key);
 
-    /// <summary>Changes a setting of the bucket as its owner does by S3.</summary>
+    /// <summary>Changes a bucket setting, as the owner would through S3.</summary>
     public void Configure(string key, string value)
     {
         var owner = new VirtualIdentity(new Caller(Owner, Owner), "owner", "localhost", Proof.AccessKey);
@@ -45,8 +45,8 @@ internal sealed class BucketInMemory
         Assert.IsType<Done>(Eos.Do(new OwnershipOperation(request, owner, Eos.Facts).RunAsync));
     }
 
-    /// <summary>Follows the lifecycle as the LRU service does.</summary>
-    /// <returns>The failure that the service shows.</returns>
+    /// <summary>Applies the lifecycle rules, as the LRU service does.</summary>
+    /// <returns>The error that the service would report, or null.</returns>
     public Refusal? Expire()
     {
         var walked = new WalkedDirectory(EosPath.OfOwn(Path), Record, Record.Attributes, false);
@@ -54,7 +54,7 @@ internal sealed class BucketInMemory
         return JobResult.Of(Eos.Do(job.RunAsync)).Failure;
     }
 
-    /// <summary>Stores an object whose size tells it from others.</summary>
+    /// <summary>Stores an object. Tests use the size to distinguish objects.</summary>
     public IFinal TryPut(string key, ulong size, params (string Key, string Value)[] attributes)
     {
         var prepared = Eos.Do(h => new PrepareKey(h, At(key)), Owner);

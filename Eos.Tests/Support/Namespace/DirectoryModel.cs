@@ -8,7 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>One directory driven as its actor drives it, and random conversations with it.</summary>
+/// <summary>Drives one directory's rules as its actor does, and generates random messages for it.</summary>
 public sealed class DirectoryModel
 {
     public static readonly DirectorySettings Settings = new(
@@ -32,12 +32,12 @@ public sealed class DirectoryModel
     public DirectoryState State { get; private set; } = DirectoryState.Unborn;
     public List<IEvent> Journal { get; } = [];
 
-    /// <summary>What the indexes have of it.</summary>
+    /// <summary>The directory's index rows.</summary>
     public IndexInMemory Rows { get; } = new();
 
     public Instant Now { get; set; } = new(1_700_000_000_000_000_000);
 
-    /// <summary>A directory that has begun: mode 02777, owner root.</summary>
+    /// <summary>Creates an initialized directory, by default with mode 02777 and owner root.</summary>
     public static DirectoryModel Begun(uint mode = 0x5ff, Owner owner = default)
     {
         var model = new DirectoryModel();
@@ -73,7 +73,7 @@ public sealed class DirectoryModel
         }
     }
 
-    /// <summary>The numbers of its entries are in memory, as the actor reads them when they are needed.</summary>
+    /// <summary>Returns the state with the entry ids loaded, as the actor loads them on demand.</summary>
     public static DirectoryState WithNumbers(DirectoryState state)
     {
         var numbers = new EntryNumbers.Builder();
@@ -101,7 +101,7 @@ public sealed class DirectoryModel
     public static OpenPlan Plan(ulong file) =>
         new(new FileId(file), LayoutId.Create(LayoutType.Plain, 1, ChecksumType.Adler32), [new FsId(1)], null);
 
-    /// <summary>The same in three stripes, of which one is enough to read it.</summary>
+    /// <summary>Returns an open plan with three stripes, any one of which is enough to read the file.</summary>
     public static OpenPlan Striped(ulong file) =>
         Plan(file) with
         {
@@ -109,7 +109,7 @@ public sealed class DirectoryModel
             Locations = [new FsId(1), new FsId(2), new FsId(3)],
         };
 
-    /// <summary>The last stripe, if there are any, was not stored.</summary>
+    /// <summary>Returns the commit for an open. For an erasure-coded file, it omits the last stripe.</summary>
     public FstProtocol.CommitFile CommitOf(OpenRecord open) =>
         new(
             Id,
@@ -127,7 +127,7 @@ public sealed class DirectoryModel
 
     public void Put(string name, ulong file) => Ask<FstProtocol.Committed>(CommitOf(Open(name, file)));
 
-    /// <summary>Something that a gateway or a filesystem might say now.</summary>
+    /// <summary>Returns a random message that a gateway or a filesystem might send now.</summary>
     public IForDirectory Next(Random random)
     {
         Now += TimeSpan.FromSeconds(random.Next(100));

@@ -6,8 +6,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Rows of indexes, as the group keeps them: each directory has rows of its own, and of two with one key the newer is
-/// seen.
+/// An in-memory copy of the metadata store's indexes. Each directory owns its rows; if two rows have the same key, the
+/// newer one is visible.
 /// </summary>
 public sealed class IndexInMemory
 {

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>The configuration of an instance without actors: what is written is there at once.</summary>
+/// <summary>An instance configuration without actors. Writes are visible immediately.</summary>
 public sealed class InstanceInMemory
 {
     private ImmutableSortedDictionary<string, string> _rows = ImmutableSortedDictionary.Create<string, string>(

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>The gateway is the namespace in memory.</summary>
+/// <summary>A gateway link that sends requests to an in-memory namespace.</summary>
 internal sealed class LinkInMemory(NamespaceInMemory eos) : IGatewayLink
 {
     public TransferSettings Transfer { get; } =

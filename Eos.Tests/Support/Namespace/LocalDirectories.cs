@@ -5,7 +5,7 @@ using Eos.Namespace;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Directories and the allocator of one process without sharding: a parent that makes each at its first message.
+/// Replaces sharding in one process: starts each directory and the id allocator on its first message.
 /// </summary>
 public sealed class LocalDirectories : ReceiveActor
 {

@@ -3,7 +3,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A configuration in memory. Used by one actor at a time.</summary>
+/// <summary>An in-memory configuration store. Used by one actor at a time.</summary>
 public sealed class MemoryBook : IInstanceBook
 {
     private ConfigurationTable _table = ConfigurationTable.Empty;

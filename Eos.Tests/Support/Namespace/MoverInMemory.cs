@@ -4,7 +4,7 @@ using Eos.Namespace;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// The mover without its actor: one question a step, and crashes that lose all but what it has stored.
+/// The directory mover without its actor. It sends one request per step; a crash loses all unstored state.
 /// </summary>
 internal sealed class MoverInMemory
 {
@@ -16,7 +16,7 @@ internal sealed class MoverInMemory
 
     public bool IsIdle => _state.Current is null && _waiting.Count == 0;
 
-    /// <summary>Null: it has been heard, and is not done yet.</summary>
+    /// <summary>Returns the result of a move, or null if the move is queued or still running.</summary>
     public MoverProtocol.IReply? Answer(MoverProtocol.MoveDirectory order)
     {
         var op = order.Call.Op;
@@ -27,7 +27,7 @@ internal sealed class MoverInMemory
         return null;
     }
 
-    /// <summary>Asks one question; false: it has to be asked again later.</summary>
+    /// <summary>Sends one request. Returns false if it must be retried later.</summary>
     public bool Step(Func<IForDirectory, object?> tell)
     {
         if (_state.Current is null && _waiting.TryDequeue(out var order))

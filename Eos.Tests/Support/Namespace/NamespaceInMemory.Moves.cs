@@ -4,15 +4,15 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <remarks>What follows a crash, and what must hold then.</remarks>
+/// <remarks>This part has crash recovery and the invariants that must hold afterwards.</remarks>
 public sealed partial class NamespaceInMemory
 {
     public void CrashMover() => _mover.Crash();
 
-    /// <summary>One question of the mover.</summary>
+    /// <summary>Lets the mover send one request.</summary>
     public void StepMover() => _mover.Step(Tell);
 
-    /// <summary>Everything below a directory, by path.</summary>
+    /// <summary>Returns the paths of a directory and everything below it.</summary>
     public IEnumerable<(string Path, bool IsDirectory)> Tree(string path, DirectoryId at)
     {
         yield return (path, true);
@@ -26,7 +26,7 @@ public sealed partial class NamespaceInMemory
         }
     }
 
-    /// <summary>Time passes, and everybody repeats what was not answered, until nothing is left to do.</summary>
+    /// <summary>Advances time and retries all unanswered messages until no work is pending.</summary>
     public void Heal()
     {
         for (var round = 0; round < 200; round++)
@@ -43,7 +43,7 @@ public sealed partial class NamespaceInMemory
         Assert.Fail("names are still held, or renamings not settled");
     }
 
-    /// <summary>Each directory repeats what was not answered.</summary>
+    /// <summary>Makes every directory retry its unanswered messages.</summary>
     public void TickAll()
     {
         foreach (var id in _directories.Keys.ToList())
@@ -61,8 +61,8 @@ public sealed partial class NamespaceInMemory
     }
 
     /// <summary>
-    /// Each entry has one name, each directory knows its parent, every way ends at the root, and the indexes say the
-    /// same.
+    /// Asserts that each entry has one name, that each directory has the right parent and leads to the root, and that
+    /// the indexes agree.
     /// </summary>
     public void MustBeOneTree()
     {
@@ -96,7 +96,7 @@ public sealed partial class NamespaceInMemory
         Assert.Equal(rows.All, _rows.All);
     }
 
-    /// <summary>True or false: it is there or not; null: nobody can say now.</summary>
+    /// <summary>Returns whether a path exists, or null if that can't be determined now.</summary>
     public bool? Has(string path) =>
         Do(h => new Stat(h, path)) switch
         {

@@ -11,11 +11,11 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Runs operations, which go on with each message that a directory or the mover is given.</summary>
+/// <summary>Runs gateway operations step by step, one message to a directory or the mover at a time.</summary>
 public sealed partial class NamespaceInMemory
 {
-    /// <summary>An operation that asks directories in memory.</summary>
-    /// <param name="client">Whose request it is: what it asks under its own operation ids may be cut short.</param>
+    /// <summary>One run of an operation against the in-memory directories.</summary>
+    /// <param name="client">The requesting client. Messages sent under its operation ids may stay unanswered.</param>
     private sealed class Run<T>(NamespaceInMemory eos, Guid client) : IOperationContext
     {
         private const int MaxUnknown = 100;
@@ -41,7 +41,7 @@ public sealed partial class NamespaceInMemory
 
         public void Start(Func<IOperationContext, Task<T>> operation) => Inline(() => _running = operation(this));
 
-        /// <summary>The result, when all that was said and not awaited has been heard too.</summary>
+        /// <summary>Delivers the remaining one-way messages and returns the operation's result.</summary>
         public T End()
         {
             foreach (var message in _told)
@@ -49,12 +49,12 @@ public sealed partial class NamespaceInMemory
             return _running.GetAwaiter().GetResult();
         }
 
-        /// <summary>One message, and what follows from its answer. False: nobody can say now.</summary>
+        /// <summary>Delivers one message and its response. Returns false if the outcome is unknown.</summary>
         public bool Step(bool movesMover = true)
         {
             if (_moving is not null)
                 return HearMover(movesMover);
-            Assert.NotEmpty(_open); // else it waits for ever
+            Assert.NotEmpty(_open); // Otherwise the operation would wait forever.
             if (_leftOfRound-- <= 0)
             {
                 eos.Rounds++;
@@ -101,7 +101,7 @@ public sealed partial class NamespaceInMemory
             return true;
         }
 
-        /// <summary>As in a worker: what awaits an answer goes on within the message that brings it.</summary>
+        /// <summary>Runs an action with synchronous continuations, as in a gateway worker.</summary>
         private static void Inline(Action act)
         {
             var outer = SynchronizationContext.Current;
@@ -154,7 +154,7 @@ public sealed partial class NamespaceInMemory
             int limit
         ) => Task.FromResult<SystemProtocol.IndexRows?>(eos._rows.Scan(index, prefix, after, limit));
 
-        /// <summary>In the order of the store's rows, and in short pages.</summary>
+        /// <summary>Lists directories in the store's row order, in short pages.</summary>
         Task<SystemProtocol.LongJournalsFound?> IOperationContext.ListDirectoriesAsync(string after)
         {
             var ids = eos
@@ -191,7 +191,7 @@ public sealed partial class NamespaceInMemory
 
         public void Order(ImmutableArray<FstProtocol.IOrder> orders) => eos.Ordered.AddRange(orders);
 
-        /// <summary>There are no bytes in memory, so every order is done and every replica is good.</summary>
+        /// <summary>No file contents are simulated, so every order succeeds and every replica is good.</summary>
         Task<ImmutableArray<OrderResult>> IOperationContext.OrderAsync(
             ImmutableArray<ReplicaOrder> orders,
             TimeSpan? timeout
@@ -223,7 +223,7 @@ public sealed partial class NamespaceInMemory
             return Task.CompletedTask;
         }
 
-        /// <summary>A master that does whatever it is asked for.</summary>
+        /// <summary>Acts as a master that acknowledges every request.</summary>
         public Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request) =>
             Task.FromResult<MasterProtocol.IReply>(new MasterProtocol.Done());
 
@@ -232,8 +232,7 @@ public sealed partial class NamespaceInMemory
     }
 
     /// <summary>
-    /// Runs the request; after <paramref name="messages"/> messages to directories it stops for ever, and the answer is
-    /// null.
+    /// Runs a request for at most <paramref name="messages"/> messages. Returns null if it is cut short.
     /// </summary>
     public IFinal? DoUntil(IRequest request, int messages)
     {
@@ -248,7 +247,7 @@ public sealed partial class NamespaceInMemory
         return run.End();
     }
 
-    /// <summary>The request, one message at a time: null until it is answered.</summary>
+    /// <summary>Runs a request one message at a time. Yields null for each step, then the response.</summary>
     public IEnumerable<IFinal?> Walk(IRequest request)
     {
         var run = Start(request);
@@ -260,7 +259,7 @@ public sealed partial class NamespaceInMemory
         yield return run.End();
     }
 
-    /// <summary>Runs something that no request does alone.</summary>
+    /// <summary>Runs an operation that does not correspond to a client request.</summary>
     public T Do<T>(Func<IOperationContext, Task<T>> operation)
     {
         var run = new Run<T>(this, Guid.Empty);

@@ -12,7 +12,7 @@ public sealed partial class NamespaceInMemory
 
     private static PathCache NewCache() => new(CacheTime, 2 * CacheTime, 1000);
 
-    /// <summary>This gateway's cache learns nothing of it.</summary>
+    /// <summary>Runs an action as if on another gateway, leaving this gateway's path cache unchanged.</summary>
     public void AtAnotherGateway(Action act)
     {
         var own = _cache;
@@ -21,10 +21,10 @@ public sealed partial class NamespaceInMemory
         _cache = own;
     }
 
-    /// <summary>The gateway believes nothing that it has seen.</summary>
+    /// <summary>Clears the gateway's path cache.</summary>
     public void ForgetWays() => _cache = NewCache();
 
-    /// <summary>Time passes until all directories have told their parents everything.</summary>
+    /// <summary>Advances time until all directories have reported their totals to their parents.</summary>
     public void Settle()
     {
         for (var turn = 0; turn < 100 && _directories.Values.Any(d => d.Totals.IsDue); turn++)

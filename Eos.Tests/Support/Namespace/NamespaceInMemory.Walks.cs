@@ -9,38 +9,38 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Walks: several questions are under way, and directories answer in any order.</summary>
+/// <summary>Support for tree walks, where several queries are in flight and replies come in any order.</summary>
 public sealed partial class NamespaceInMemory
 {
     private readonly Unanswered _unanswered = new();
     private OwnOperationIds _ownIds = new();
     private readonly ShardLocations _locations = new(Shards);
 
-    /// <summary>Enough for twenty nodes.</summary>
+    /// <summary>The number of shards, enough for twenty nodes.</summary>
     public static int Shards => 256;
 
     public GatewaySettings Settings { get; private set; } = SettingsOf("");
 
-    /// <summary>What walks told.</summary>
+    /// <summary>The partial results that walks have sent.</summary>
     public List<TreePart> Parts { get; } = [];
 
-    /// <summary>Chooses whose answer comes next of so many; by default who was asked first.</summary>
+    /// <summary>Chooses which of the given number of pending queries is answered next; by default the oldest.</summary>
     public Func<int, int> Next { get; set; } = _ => 0;
 
-    /// <summary>Happens before each answer in a walk.</summary>
+    /// <summary>Called before each response in a walk.</summary>
     public Action? Meanwhile { get; set; }
 
-    /// <summary>Whether the answer that comes next in a walk is lost: then the question is asked again.</summary>
+    /// <summary>Decides whether the next response in a walk is lost, so that the query is retried.</summary>
     public Func<bool> Loses { get; set; } = () => false;
 
-    /// <summary>The gateway has died, and another one takes its place.</summary>
+    /// <summary>Simulates a gateway crash, after which another gateway takes over.</summary>
     public void ChangeGateway()
     {
         ForgetWays();
         _ownIds = new OwnOperationIds();
     }
 
-    /// <summary>The most questions that were under way at once.</summary>
+    /// <summary>The max number of queries that were in flight at once.</summary>
     public int MaxOpen { get; private set; }
 
     internal Eos.Instance.DeletionGate DeletionGate { get; } = new();
@@ -57,10 +57,10 @@ public sealed partial class NamespaceInMemory
             Deletion = DeletionGate,
         };
 
-    /// <summary>Other settings of the gateway than usual.</summary>
+    /// <summary>Overrides the gateway's default settings with the given HOCON.</summary>
     public void Configure(string keys) => Settings = SettingsOf(keys);
 
-    /// <summary>Directories are heard from a node.</summary>
+    /// <summary>Makes the gateway record that the selected directories are hosted on the given node.</summary>
     public void LivesOn(int node, Func<DirectoryId, bool> which)
     {
         for (ulong id = 1; id < 5000; id++)

@@ -13,7 +13,7 @@ using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Directories without actors, and a gateway that runs operations against them. They may be cut short, as by a crash.
+/// Directories without actors, and a gateway that runs operations on them. Operations can be cut short, as by a crash.
 /// </summary>
 public sealed partial class NamespaceInMemory : IClock
 {
@@ -36,22 +36,22 @@ public sealed partial class NamespaceInMemory : IClock
 
     public bool IsLearning { get; set; }
 
-    /// <summary>Commands of directories to each other are lost, until they are said again.</summary>
+    /// <summary>Whether commands between directories are lost, so that they must be resent.</summary>
     public bool LosesCommands { get; set; }
 
-    /// <summary>Notices of removed hard links and of dropped tape copies are lost, until they are said again.</summary>
+    /// <summary>Whether notices of removed hard links and dropped tape copies are lost, until resent.</summary>
     public bool LosesNotices { get; set; }
 
-    /// <summary>False: directories can't be listed, as without a metadata group.</summary>
+    /// <summary>Whether all directories can be listed. False simulates having no metadata group.</summary>
     public bool HasSlots { get; set; } = true;
 
-    /// <summary>Users and groups of the gateway's node.</summary>
+    /// <summary>The users and groups of the gateway's node.</summary>
     public UserBook Users { get; set; } = UserBook.Empty;
 
     public Instant Now { get; set; } = new(1_700_000_000_000_000_000);
     public InstanceInMemory Instance { get; } = new();
 
-    /// <summary>With what the instance has configured.</summary>
+    /// <summary>The gateway's view, including the instance's current configuration.</summary>
     public ViewState View
     {
         get
@@ -65,41 +65,41 @@ public sealed partial class NamespaceInMemory : IClock
 
     public List<IForDirectory> Told { get; } = [];
 
-    /// <summary>Happens before a directory takes a message.</summary>
+    /// <summary>Called before a directory handles a message.</summary>
     public Action<IForDirectory> Hearing { get; set; } = _ => { };
 
-    /// <summary>What filesystems were ordered.</summary>
+    /// <summary>The orders sent to filesystems.</summary>
     public List<FstProtocol.IOrder> Ordered { get; } = [];
 
-    /// <summary>The count of replicas that a filesystem gives when it is asked.</summary>
+    /// <summary>The replica count that a filesystem reports.</summary>
     public ulong Replicas { get; set; }
 
-    /// <summary>The holes that a filesystem finds in any replica.</summary>
+    /// <summary>The size of the holes that a filesystem reports for any replica, in bytes.</summary>
     public ulong HoleBytes { get; set; }
 
-    /// <summary>Gets the orders of directories to delete replicas.</summary>
+    /// <summary>Receives the directories' orders to delete replicas.</summary>
     public Action<FstProtocol.DropReplicas> Deleting { get; set; } = _ => { };
 
     /// <summary>Runs the synchronous actions of workflows.</summary>
     internal Func<Workflows.WorkflowJob, Workflows.WorkflowOutcome> Running { get; set; } =
         _ => Workflows.WorkflowOutcome.Done;
 
-    /// <summary>What nodes answer to a question that goes to all of them.</summary>
+    /// <summary>Produces the nodes' replies to a query that is sent to all nodes.</summary>
     public Func<object, IEnumerable<INodeReply>> Nodes { get; set; } = _ => [];
 
-    /// <summary>How often something was asked and waited for.</summary>
+    /// <summary>The number of sequential round trips to directories so far.</summary>
     public int Rounds { get; private set; }
 
-    /// <summary>Filesystems whose data ports refuse connections. The view is not told.</summary>
+    /// <summary>The filesystems whose data ports refuse connections. The view is not updated.</summary>
     public HashSet<FsId> Refusing { get; } = [];
 
-    /// <summary>Happens while data ports are tried.</summary>
+    /// <summary>Called while data ports are probed.</summary>
     public Action Probing { get; set; } = () => { };
 
-    /// <summary>Directories that answer nobody who has no timeout.</summary>
+    /// <summary>Directories that are unresponsive: every query to them that has a timeout times out.</summary>
     public HashSet<DirectoryId> Silent { get; } = [];
 
-    /// <summary>A node `node1` and so on with one filesystem of the group default.0.</summary>
+    /// <summary>Adds a node <c>nodeN</c> with one filesystem in the group <c>default.0</c>.</summary>
     public void AddFilesystem(uint number) =>
         View = View.Apply(
             new FstProtocol.FsReport(
@@ -124,7 +124,7 @@ public sealed partial class NamespaceInMemory : IClock
             Now
         );
 
-    /// <summary>Of one client that has had the answers to all that it asked before.</summary>
+    /// <summary>Returns a request header of the default client, which has no pending requests.</summary>
     public Head Head(uint uid = 0) =>
         new(
             new OpId(new Guid("00000000-0000-0000-0000-0000000000c1"), _client),
@@ -132,7 +132,7 @@ public sealed partial class NamespaceInMemory : IClock
             new Claim(uid, uid, "u", "h", "test")
         );
 
-    /// <summary>Of a client that asks only this: for requests that go on at the same time, or are cut.</summary>
+    /// <summary>Returns a request header of a new client, for concurrent or interrupted requests.</summary>
     public Head HeadOfAnother(uint uid = 0) =>
         Head(uid) with
         {
@@ -148,7 +148,7 @@ public sealed partial class NamespaceInMemory : IClock
 
     public DirectoryState State(DirectoryId id) => _directories.GetValueOrDefault(id) ?? DirectoryState.Unborn;
 
-    /// <summary>The directory that has a file, by the index.</summary>
+    /// <summary>Looks up a file's directory in the index.</summary>
     public DirectoryId? FindOwner(FileId file) =>
         _rows.Scan(NamespaceIndex.Files, NamespaceIndex.Key(file), default, 1).Rows is [var row]
             ? NamespaceIndex.DirectoryOf(row.Value.Span)
@@ -230,11 +230,11 @@ public sealed partial class NamespaceInMemory : IClock
         }
     }
 
-    /// <summary>Puts a directory into a state that no rule made, and its rows with it or not.</summary>
+    /// <summary>Modifies a directory's state directly, bypassing the rules and its index rows.</summary>
     public void Damage(DirectoryId id, Func<DirectoryState, DirectoryState> damage) =>
         _directories[id] = damage(State(id));
 
-    /// <summary>Gives an entry any name in its directory, as clients of earlier releases could.</summary>
+    /// <summary>Renames an entry without validating the name, as clients of earlier releases could.</summary>
     public void RenameUnchecked(string path, string name)
     {
         var from = EosPath.OfOwn(path);
@@ -244,16 +244,16 @@ public sealed partial class NamespaceInMemory : IClock
         ForgetWays();
     }
 
-    /// <summary>The directories that the master would wake.</summary>
+    /// <summary>Returns the directories that the master would wake.</summary>
     public IEnumerable<DirectoryId> ListDue() =>
         _rows
             .Scan(NamespaceIndex.Due, default, default, 10)
             .Rows.Select(row => NamespaceIndex.DirectoryOf(row.Key.Span));
 
-    /// <summary>Changes rows that no event changed.</summary>
+    /// <summary>Modifies an index row directly, without an event.</summary>
     public void DamageRows(DirectoryId owner, IndexOp change) => _rows.Apply(owner, [change]);
 
-    /// <summary>Uploads a file as a filesystem would.</summary>
+    /// <summary>Simulates an upload: opens a file and commits it as a filesystem would.</summary>
     public void Put(string path, uint uid = 0, ulong size = 3, uint? versions = null) =>
         Assert.IsType<FstProtocol.Committed>(
             Commit(
@@ -270,7 +270,7 @@ public sealed partial class NamespaceInMemory : IClock
             )
         );
 
-    /// <summary>What a filesystem says at the end of an upload, and the answer.</summary>
+    /// <summary>Sends the commit that a filesystem sends at the end of an upload, and returns the response.</summary>
     public object? Commit(Redirect redirect, ulong size, OpenId? next = null, Instant? modified = null)
     {
         var capability = SignedCapability.Open(redirect.Capability, new CapabilityKeys(Key, null), Now).Capability!;
@@ -305,7 +305,7 @@ public sealed partial class NamespaceInMemory : IClock
         {
             var before = State(id);
             _directories[id] = before.Apply(e);
-            foreach (var ghost in e.TouchedIn(before).Ghosts) // its row may have gone since a job has seen it
+            foreach (var ghost in e.TouchedIn(before).Ghosts) // The row may have been removed since a job saw it.
                 _rows.Apply(id, [ghost with { Change = Kv.SystemProtocol.IndexChange.Set }]);
             _rows.Apply(id, IndexRules.Changes(before, e, _directories[id]));
         }

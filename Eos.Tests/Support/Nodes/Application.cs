@@ -10,10 +10,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Eos.Tests.Support;
 
-/// <summary>An application with Akka.Hosting and an Eos client, in this process.</summary>
+/// <summary>An in-process application with Akka.Hosting and an Eos client.</summary>
 internal sealed class Application(IHost host) : IAsyncDisposable
 {
-    /// <summary>Timeouts that nodes keep on a busy machine.</summary>
+    /// <summary>Relaxed timeouts that nodes can meet on a busy machine.</summary>
     private const string Settings = """
         akka.loglevel = WARNING
         akka.cluster.failure-detector.acceptable-heartbeat-pause = 30s
@@ -28,7 +28,7 @@ internal sealed class Application(IHost host) : IAsyncDisposable
 
     public EosClient Files => Services.GetRequiredService<EosClient>();
 
-    /// <param name="first">Registers services before Akka's.</param>
+    /// <param name="first">Registers services before Akka.NET's.</param>
     public static async Task<Application> StartAsync(
         Action<AkkaConfigurationBuilder> compose,
         Action<IServiceCollection>? first = null
@@ -51,7 +51,7 @@ internal sealed class Application(IHost host) : IAsyncDisposable
         }
     }
 
-    /// <summary>The error with which an application fails to start, or to reach Eos.</summary>
+    /// <summary>Asserts that an application fails to start or to reach Eos, and returns the error text.</summary>
     public static async Task<string> RefusalAsync(Action<AkkaConfigurationBuilder> compose) =>
         (
             await Assert.ThrowsAnyAsync<Exception>(async () =>
@@ -76,7 +76,7 @@ internal sealed class Application(IHost host) : IAsyncDisposable
         return await reader.ReadToEndAsync();
     }
 
-    /// <summary>Runs a command of `eos`, which must succeed, and returns its output.</summary>
+    /// <summary>Runs an <c>eos</c> command, asserts that it succeeds, and returns its output.</summary>
     public static async Task<string> RunAsync(EosClient files, string command)
     {
         using var output = new StringWriter();
@@ -86,7 +86,7 @@ internal sealed class Application(IHost host) : IAsyncDisposable
     }
 
     /// <summary>
-    /// A program that handles no signals itself. It prints a line when it serves, and ends with its input.
+    /// Runs an embedded node without signal handling. Prints a line when ready; ends when its input closes.
     /// </summary>
     public static async Task RunWithoutHostAsync(string folder)
     {

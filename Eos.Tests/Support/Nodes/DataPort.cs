@@ -9,7 +9,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A real data port over a folder, with a directory that is played by the test.</summary>
+/// <summary>A real data port on a folder, with a fake directory that the test controls.</summary>
 public sealed class DataPort : IAsyncDisposable
 {
     public static readonly HttpSettings Settings = new(
@@ -78,7 +78,7 @@ public sealed class DataPort : IAsyncDisposable
         );
     }
 
-    /// <summary>A capability to write a new file.</summary>
+    /// <summary>Returns a capability to write a new file.</summary>
     public Capability ToWrite(ulong file, ulong max = 0, ChecksumType type = ChecksumType.Adler32) =>
         new(
             CapabilityOperation.Write,
@@ -98,7 +98,7 @@ public sealed class DataPort : IAsyncDisposable
             new CapabilityGrant(99, 99, SystemClock.Instance.Now + CapabilityGrant.UsualLife)
         );
 
-    /// <summary>The same chained over several ports, this one first.</summary>
+    /// <summary>Returns a capability to write a new file to a chain of ports, with this port as the head.</summary>
     public Capability ToWrite(ulong file, params DataPort[] behind) =>
         ToWrite(file) with
         {
@@ -108,10 +108,10 @@ public sealed class DataPort : IAsyncDisposable
     private static ReplicaPlace PlaceOf(DataPort port) =>
         new(port.Gate.Id, "127.0.0.1", port.Port) { RootPort = port.RootPort };
 
-    /// <summary>A capability to read what the other wrote.</summary>
+    /// <summary>Returns a capability to read the file of a write capability.</summary>
     public Capability ToRead(Capability written) => written with { Operation = CapabilityOperation.Read };
 
-    /// <summary>Another server of the same filesystem, without a port.</summary>
+    /// <summary>Creates another data server for the same filesystem, without a port.</summary>
     internal DataServer ServerWith(IPeers peers) =>
         new(
             new DataServerParts(id => id == Gate.Id ? Gate : null, () => Keys, peers, SystemClock.Instance, _ => { }),
@@ -137,7 +137,7 @@ public sealed class DataPort : IAsyncDisposable
     }
 }
 
-/// <summary>A filesystem whose directory accepts everything unless told otherwise.</summary>
+/// <summary>A fake filesystem gate whose directory accepts everything by default.</summary>
 public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
 {
     private long _last;
@@ -156,16 +156,16 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
 
     public ConcurrentQueue<(OpenId Open, Settlement Settlement)> Settled { get; } = new();
 
-    /// <summary>What the directory says to a commit; null: yes.</summary>
+    /// <summary>Returns the error with which the directory rejects a commit, or null to accept it.</summary>
     public Func<ReplicaRecord, EosException?> Verdict { get; set; } = _ => null;
 
-    /// <summary>What the endpoint hears after the directory has accepted; null: that it has.</summary>
+    /// <summary>Returns the error that the endpoint gets after an accepted commit, or null for success.</summary>
     public Func<ReplicaRecord, EosException?> AfterCommit { get; set; } = _ => null;
 
-    /// <summary>What the actor says to a transfer; null: yes.</summary>
+    /// <summary>Returns the error with which the filesystem rejects a new transfer, or null to admit it.</summary>
     public Func<Capability, EosException?> Admission { get; set; } = _ => null;
 
-    /// <summary>Completes when no transfer runs any more.</summary>
+    /// <summary>Completes when no transfer is running.</summary>
     public TaskCompletionSource Idle { get; set; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel)
@@ -224,7 +224,7 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => Bad.Enqueue((replica.Capability.File, fault));
 
-    /// <summary>Plays the repair that an update waits for.</summary>
+    /// <summary>Simulates the repair that an update waits for.</summary>
     public Action<ChainGrant> Repair { get; set; } = _ => { };
 
     Task IFilesystemGate.RepairAsync(ChainGrant replica, ReplicaFault fault, TimeSpan timeout, CancellationToken cancel)
@@ -234,7 +234,7 @@ public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
         return Task.CompletedTask;
     }
 
-    /// <summary>What the directory says about a replica; null: it does not answer.</summary>
+    /// <summary>Returns the directory's response to an ownership query, or null for no response.</summary>
     public Func<FstProtocol.WhoOwns, FstProtocol.Owned?> Ownership { get; set; } = _ => null;
 
     Task<FstProtocol.Owned?> IFilesystemGate.AskDirectoryAsync(FstProtocol.WhoOwns question) =>

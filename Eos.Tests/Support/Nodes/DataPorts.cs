@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Some data ports with a disk each, and a gateway in memory that stores every file on two of them.</summary>
+/// <summary>Data ports with one disk each, and an in-memory gateway that stores each file on two of them.</summary>
 public sealed class DataPorts : IGatewayLink
 {
     private readonly TemporaryFolder _folder = new();
@@ -23,13 +23,13 @@ public sealed class DataPorts : IGatewayLink
     public TransferSettings Transfer { get; set; } =
         new(4, TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(60), TimeSpan.FromMinutes(5), 1 << 20);
 
-    /// <summary>Ports to which clients are sent in place of a filesystem's own.</summary>
+    /// <summary>The ports to which clients are redirected instead of a filesystem's own.</summary>
     public ConcurrentDictionary<FsId, int> Replaced { get; } = new();
 
-    /// <summary>Requests to open, in order.</summary>
+    /// <summary>The open requests received, in order.</summary>
     public ConcurrentQueue<IRequest> Opened { get; } = new();
 
-    /// <summary>Every file on disk.</summary>
+    /// <summary>The paths of all files on the disks.</summary>
     public IEnumerable<string> OnDisks => Directory.EnumerateFiles(_folder.Path, "*", SearchOption.AllDirectories);
 
     public static async Task<DataPorts> StartAsync(uint count)
@@ -44,10 +44,10 @@ public sealed class DataPorts : IGatewayLink
 
     public EosClient Client() => new(this, Claim.Nobody);
 
-    /// <summary>A capability to write to all of them, in order.</summary>
+    /// <summary>Returns a capability to write a file to all ports, chained in order.</summary>
     public Capability Chain(ulong file) => _ports[0].ToWrite(file, [.. _ports.Skip(1)]);
 
-    /// <summary>Stores a file on all of them; what lets it be read.</summary>
+    /// <summary>Stores a file on all ports and returns a capability to read it.</summary>
     public async Task<Capability> StoreAsync(ulong file, byte[] bytes)
     {
         var capability = Chain(file);
@@ -73,11 +73,10 @@ public sealed class DataPorts : IGatewayLink
             },
         };
 
-    /// <summary>A further folder that belongs to <see cref="OnDisks"/>.</summary>
+    /// <summary>Creates another folder whose files are included in <see cref="OnDisks"/>.</summary>
     public string Folder(string name) => Directory.CreateDirectory(_folder.Of(name)).FullName;
 
-    /// <summary>Changes one byte of a replica behind its server's back.</summary>
-    /// <summary>Its record is then that of an earlier version, which had no checksums of blocks.</summary>
+    /// <summary>Removes the block checksums from a replica's record, as if an earlier version had written it.</summary>
     public void ForgetBlocks(int port, FileId file)
     {
         var disk = Ports[port].Gate.Disk;

@@ -12,7 +12,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Directories, view, gateway and a client in one actor system, and a filesystem that says yes. No sharding, no
+/// Directories, a view, a gateway and a client in one actor system, with a fake filesystem and without sharding or
 /// sockets.
 /// </summary>
 public sealed class EosInProcess
@@ -29,7 +29,7 @@ public sealed class EosInProcess
                         .WithFallback(Settings.Reference),
                     "eos.namespace"
                 )
-            ); // nothing is bound to a serializer
+            ); // No serializer is bound, so snapshots must be avoided.
         Views = system.ActorOf(
             ViewActor.Props(ViewSettings.From(new Settings(Settings.Reference, "eos.views")), clock, ActorRefs.Nobody)
         );
@@ -68,7 +68,7 @@ public sealed class EosInProcess
         Client = new EosClient(link, new GatewayProtocol.Claim(0, 0, "root", "here", "test"), TimeSpan.FromSeconds(60));
     }
 
-    /// <summary>Reports are believed of actors below `/user` only.</summary>
+    /// <summary>Forwards to the filesystem, as only actors under <c>/user</c> may send reports.</summary>
     private sealed class Stand : UntypedActor
     {
         private readonly IActorRef _filesystem;
@@ -96,7 +96,7 @@ public sealed class EosInProcess
             now
         );
 
-    /// <summary>The commit that the filesystem of a redirect would send.</summary>
+    /// <summary>Returns the commit that the filesystem of a redirect would send.</summary>
     public FstProtocol.CommitFile CommitOf(GatewayProtocol.Redirect redirect, Instant now)
     {
         var capability = SignedCapability.Open(redirect.Capability, new CapabilityKeys(Key, null), now).Capability!;
@@ -112,7 +112,7 @@ public sealed class EosInProcess
         );
     }
 
-    /// <summary>Opens and commits, as an upload of five bytes does.</summary>
+    /// <summary>Opens and commits a file, as an upload of five bytes would.</summary>
     public async Task PutAsync(string path)
     {
         var redirect = await Client.OpenWriteAsync(path, new PutOptions());

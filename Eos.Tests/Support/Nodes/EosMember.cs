@@ -7,9 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>
-/// One node of an instance in this process: its actor system is given; data port, mount and client are its own.
-/// </summary>
+/// <summary>An in-process node on a given actor system, with its own data port, mount and client.</summary>
 public sealed class EosMember : IAsyncDisposable
 {
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);

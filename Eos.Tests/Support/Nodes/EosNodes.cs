@@ -4,21 +4,20 @@ using Eos.Client;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Real nodes of one instance, each a process; they form their cluster by themselves. They have all roles, unless the
-/// last ones have disks only.
+/// A cluster of real nodes, one process each. Nodes have all roles, except for optional disk-only nodes at the end.
 /// </summary>
 internal sealed class EosNodes : IAsyncDisposable
 {
     private readonly EosProcess[] _nodes;
     private readonly int[] _ports;
 
-    /// <summary>Clients of `root://` come back to the port that they know.</summary>
+    /// <summary>Fixed across restarts, because <c>root://</c> clients reconnect to the same port.</summary>
     private readonly int[] _rootPorts;
 
-    /// <summary>Two for each node, or none: then its ports of HTTP change with each start.</summary>
+    /// <summary>Two HTTP ports per node. If the array is empty, the ports change with each start.</summary>
     private int[] _httpPorts = [];
 
-    /// <summary>How many of the nodes have all roles.</summary>
+    /// <summary>The number of nodes that have all roles.</summary>
     private int _gateways;
 
     private readonly string[] _more;
@@ -49,27 +48,27 @@ internal sealed class EosNodes : IAsyncDisposable
 
     public IReadOnlyList<EosProcess> All => _nodes;
 
-    /// <summary>Where the nodes are reached by the command line.</summary>
+    /// <summary>The gateway addresses that the CLI connects to.</summary>
     public IEnumerable<string> Places => Enumerable.Range(0, _gateways).Select(Place);
 
-    /// <summary>The network between the actor systems; null: they speak to each other directly.</summary>
+    /// <summary>The network between the actor systems, or null if they connect directly.</summary>
     public Links? Links { get; private init; }
 
-    /// <param name="more">Further arguments of each node, also of those that are started again.</param>
+    /// <param name="more">Extra arguments for every node, also used on restarts.</param>
     public static Task<EosNodes> StartedAsync(int count, params string[] more) => StartedAsync(count, _ => [], more);
 
-    /// <param name="environment">Of each node, counted from 0.</param>
+    /// <param name="environment">Returns the environment variables for a zero-based node index.</param>
     public static Task<EosNodes> StartedAsync(
         int count,
         Func<int, (string, string?)[]> environment,
         params string[] more
     ) => StartAllAsync(new EosNodes(count, environment, more));
 
-    /// <summary>The nodes keep their ports of HTTP when they are started again, as installed ones do.</summary>
+    /// <summary>Starts nodes that keep their HTTP ports across restarts, as installed nodes do.</summary>
     public static Task<EosNodes> StartedOnFixedPortsAsync(int count, params string[] more) =>
         StartedWithProgramAsync(count, EosProcess.ThisBuild, more);
 
-    /// <summary>The same with the node program of another build.</summary>
+    /// <summary>Starts nodes on fixed HTTP ports with the node program of the given build.</summary>
     public static Task<EosNodes> StartedWithProgramAsync(int count, string program, string[] more)
     {
         var nodes = new EosNodes(count, _ => [], more) { _httpPorts = FreePort.Take(2 * count) };
@@ -78,7 +77,7 @@ internal sealed class EosNodes : IAsyncDisposable
         return StartAllAsync(nodes);
     }
 
-    /// <summary>Further nodes have disks only, and all are connected by <see cref="Links"/>.</summary>
+    /// <summary>Starts gateways and disk-only nodes, all connected through <see cref="Links"/>.</summary>
     public static Task<EosNodes> StartedWithDiskNodesAsync(int gateways, int diskNodes, params string[] more)
     {
         var nodes = new EosNodes(gateways + diskNodes, _ => [], more) { _gateways = gateways, Links = new Links() };
@@ -101,7 +100,7 @@ internal sealed class EosNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts these nodes and returns when all of them serve.</summary>
+    /// <summary>Starts the given nodes and waits until all of them are up.</summary>
     public Task StartAsync(params int[] which) =>
         Task.WhenAll(
             which.Select(i =>
@@ -129,10 +128,10 @@ internal sealed class EosNodes : IAsyncDisposable
             )
         );
 
-    /// <summary>Runs the command line with all nodes as its endpoints.</summary>
+    /// <summary>Runs a CLI command with all gateways as endpoints.</summary>
     public Task<Outcome> CliAsync(params string[] args) => _line.Value.RunAsync(args);
 
-    /// <summary>What `ns -m` of that node says under a key.</summary>
+    /// <summary>Returns the value of a key in the node's <c>ns -m</c> output.</summary>
     public async Task<string> NsAsync(int node, string key, bool byProgram = false)
     {
         var outcome = byProgram ? await _nodes[node].ProgramAsync("ns", "-m") : await _nodes[node].CliAsync("ns", "-m");
@@ -142,7 +141,7 @@ internal sealed class EosNodes : IAsyncDisposable
         return line is null ? $"{outcome}" : line[(line.LastIndexOf('=') + 1)..];
     }
 
-    /// <summary>One of the gateways that a node with disks only is linked to, or one of the others.</summary>
+    /// <summary>Returns the index of a gateway that the disk-only node is, or is not, linked to.</summary>
     public async Task<int> FindGatewayAsync(int diskNode, bool isLinked)
     {
         using var http = OwnHttp.Client($"http://{_nodes[diskNode].Status.Fst}");

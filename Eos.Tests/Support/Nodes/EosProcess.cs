@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A real node in a process of its own, on a temporary folder and free ports; killed and deleted in the end.
+/// A real node in its own process, with a temporary folder and free ports. Disposal kills it and deletes the folder.
 /// </summary>
 internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 {
@@ -20,15 +20,15 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     public string Keytab => Path.Combine(Data, "keytab");
     public NodeStatus Status { get; private set; } = new(new Dictionary<string, string>());
 
-    /// <summary>What its process gets besides the environment of the tests.</summary>
+    /// <summary>Extra environment variables for the node process.</summary>
     public (string Name, string? Value)[] Environment { get; init; } = [];
 
-    /// <summary>What its next start runs: the name of a dll beside the tests, or the path of another.</summary>
+    /// <summary>The program for the next start: the name of a DLL next to the tests, or a path.</summary>
     public string Program { get; set; } = ThisBuild;
 
     public int Pid => _process!.Id;
 
-    /// <summary>Files for a test to use, beside the node's.</summary>
+    /// <summary>Returns the path of a scratch file next to the node's data folder.</summary>
     public string Scratch(string file) => Path.Combine(_folder.Path, file);
 
     public static async Task<EosProcess> StartedAsync(params string[] more)
@@ -38,7 +38,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         return node;
     }
 
-    /// <summary>Starts the node on its folder and returns when it serves.</summary>
+    /// <summary>Starts the node on its data folder and waits until it is up.</summary>
     public async Task StartAsync(params string[] more)
     {
         await CloseLineAsync();
@@ -55,7 +55,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         watcher.Created += (_, _) => Look();
         watcher.Changed += (_, _) => Look();
         watcher.Renamed += (_, _) => Look();
-        // No key is set twice, because releases differ in which one counts.
+        // No key is set twice, because releases differ in which value wins.
         string[] keys =
         [
             "akka.remote.dot-netty.tcp.port",
@@ -89,20 +89,20 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         }
     }
 
-    /// <summary>kill -9.</summary>
+    /// <summary>Kills the node with SIGKILL.</summary>
     public async Task KillAsync()
     {
         _process!.Kill();
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>SIGSTOP: it does nothing until <see cref="ContinueAsync"/>.</summary>
+    /// <summary>Suspends the node with SIGSTOP until <see cref="ContinueAsync"/> is called.</summary>
     public Task PauseAsync() => Child.RunAsync("/bin/sh", ["-c", $"kill -STOP {Pid}"]);
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Resumes the node with SIGCONT.</summary>
     public Task ContinueAsync() => Child.RunAsync("/bin/sh", ["-c", $"kill -CONT {Pid}"]);
 
-    /// <summary>Asks it to end, as `./eos down` does; the exit code.</summary>
+    /// <summary>Stops the node with SIGTERM, as <c>./eos down</c> does, and returns its exit code.</summary>
     public async Task<int> StopAsync()
     {
         await Child.RunAsync("/bin/sh", ["-c", $"kill -TERM {Pid}"]);
@@ -110,11 +110,11 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Runs a command of the client, with the key of this node, in this process.</summary>
+    /// <summary>Runs a CLI command in this process, with the node's keytab.</summary>
     public Task<Outcome> CliAsync(params string[] args) =>
         (_line ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(args);
 
-    /// <summary>The same by the program of the client, which takes a second to start.</summary>
+    /// <summary>Runs a CLI command in a child process, which takes a second to start.</summary>
     public Task<Outcome> ProgramAsync(params string[] args) => Child.RunAsync("eos-cli.dll", args, Client);
 
     public (string, string?)[] Client =>
@@ -131,14 +131,14 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 
     public string Log => LastLines(60);
 
-    /// <summary>Of its log, through all its runs.</summary>
+    /// <summary>Returns the last lines of the node's log, across restarts.</summary>
     public string LastLines(int count)
     {
         lock (_log)
             return string.Join('\n', _log.TakeLast(count));
     }
 
-    /// <summary>A connection to an earlier run would first have to notice that it is gone.</summary>
+    /// <summary>Closes the CLI connection, which would be slow to notice that the old process has exited.</summary>
     private async Task CloseLineAsync()
     {
         if (_line is { } line)

@@ -6,9 +6,7 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Whole nodes in this process, with a network between them that can be cut; they begin again by themselves as real
-/// ones
-/// do.
+/// Complete in-process nodes on a network that can be partitioned. They restart automatically, as real nodes do.
 /// </summary>
 internal sealed class HostedNodes : IAsyncDisposable
 {
@@ -21,8 +19,8 @@ internal sealed class HostedNodes : IAsyncDisposable
 
     public int Count => _nodes.Count;
 
-    /// <param name="roles">What the nodes do.</param>
-    /// <param name="settings">Further settings, key=value.</param>
+    /// <param name="roles">Comma-separated node roles.</param>
+    /// <param name="settings">Extra settings, as key=value.</param>
     public static async Task<HostedNodes> StartedAsync(int count, string roles, string[] settings)
     {
         var nodes = new HostedNodes();
@@ -38,14 +36,14 @@ internal sealed class HostedNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>The actor system of that node's present life.</summary>
+    /// <summary>Returns the actor system of the node's current incarnation.</summary>
     public ActorSystem System(int node) =>
         _nodes[node].Loop.Current ?? throw new InvalidOperationException($"node{node + 1} is between two lives");
 
-    /// <summary>How many lives that node has begun.</summary>
+    /// <summary>Returns how many times the node has started.</summary>
     public int Incarnations(int node) => _nodes[node].Loop.Incarnations;
 
-    /// <summary>The members that this node sees, if all of them are up and none is out of reach; else none.</summary>
+    /// <summary>Returns the members that the node sees, or an empty list unless all are up and reachable.</summary>
     public IReadOnlyList<string> Up(int node)
     {
         if (_nodes[node].Loop.Current is not { } system)
@@ -56,17 +54,17 @@ internal sealed class HostedNodes : IAsyncDisposable
             : [];
     }
 
-    /// <summary>What the first node says of its member of the group.</summary>
+    /// <summary>Returns the status of the first node's Raft member.</summary>
     public Task<MemberStatus> DescribeAsync() =>
         _nodes[0]
             .Loop.Current!.ActorSelection("/user/qdb/*")
             .Ask<MemberStatus>(new DescribeMember(), TimeSpan.FromSeconds(5));
 
-    /// <summary>The first node's log, from the batch that holds that index to the end.</summary>
+    /// <summary>Reads the first node's Raft log, from the batch that contains the index to the end.</summary>
     public Task<Entries> ReadLogAsync(Eos.Raft.LogIndex from) =>
         System(0).ActorSelection("/user/qdb/*").Ask<Entries>(new FetchEntries(from, ulong.MaxValue), Timeout);
 
-    /// <summary>The node that leads the group.</summary>
+    /// <summary>Returns the index of the Raft leader.</summary>
     public async Task<int> LeaderAsync()
     {
         var leader = await Eventually.Is(

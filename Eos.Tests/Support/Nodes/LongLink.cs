@@ -1,7 +1,7 @@
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Two sites that <c>long-link.sh</c> makes of namespaces. Its functions start nodes and set the delay.
+/// Two sites in Linux namespaces, set up by <c>long-link.sh</c>, whose functions start nodes and set the latency.
 /// </summary>
 public sealed class LongLink : IAsyncDisposable
 {
@@ -11,7 +11,7 @@ public sealed class LongLink : IAsyncDisposable
     private NodeProcess? _shell;
     private int _scripts;
 
-    /// <summary>Runs the lines below a heading, each on the host that its comment names.</summary>
+    /// <summary>Runs the commands of a section of the manual, each on the host that its comment names.</summary>
     public Task<string> FollowAsync(string page, string heading) =>
         RunAsync(
             string.Join(
@@ -25,7 +25,7 @@ public sealed class LongLink : IAsyncDisposable
         );
 
     /// <summary>
-    /// Runs lines of bash, all of which must succeed. Functions last if they are in the file `functions`.
+    /// Runs bash commands, all of which must succeed. Functions persist if written to the file <c>functions</c>.
     /// </summary>
     public async Task<string> RunAsync(string lines)
     {

@@ -2,10 +2,10 @@ using Akka.Configuration;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A quiet actor system that others reach on loopback, as nodes reach each other.</summary>
+/// <summary>Settings for a silent actor system that uses the node transport on loopback.</summary>
 internal static class Loopback
 {
-    /// <param name="hocon">What the test wants otherwise.</param>
+    /// <param name="hocon">Settings that override the defaults.</param>
     public static Config At(int port, params string[] hocon) =>
         hocon
             .Aggregate(Config.Empty, (config, text) => config.WithFallback(ConfigurationFactory.ParseString(text)))

@@ -5,8 +5,8 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Actor systems of this process that are one cluster on loopback, with one journal file for all. The first node is the
-/// oldest. A node misses another one only after a silence that no busy machine makes.
+/// An in-process cluster on loopback with one shared journal file. The first node is the oldest. The failure detector's
+/// timeout is long enough for a busy machine.
 /// </summary>
 public sealed class LoopbackCluster : IAsyncDisposable
 {
@@ -69,8 +69,8 @@ public sealed class LoopbackCluster : IAsyncDisposable
 
     public IReadOnlyList<ActorSystem> Nodes => nodes;
 
-    /// <summary>Starts that many nodes, one after another, until each is Up.</summary>
-    /// <param name="rest">What all settings fall back to.</param>
+    /// <summary>Starts nodes one by one and waits until each is Up.</summary>
+    /// <param name="rest">The fallback configuration.</param>
     public static async Task<LoopbackCluster> Start(int count, string hocon = "", Config? rest = null)
     {
         var cluster = new LoopbackCluster(hocon, rest ?? Config.Empty);
@@ -99,7 +99,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
         return system;
     }
 
-    /// <summary>A system on the same journal that is no member and listens for nobody in particular.</summary>
+    /// <summary>Creates an actor system with remoting that is not a cluster member.</summary>
     public static ActorSystem Outsider(string more = "", Config? rest = null) =>
         ActorSystem.Create(
             "outsider",
@@ -127,7 +127,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
                 .WithFallback(rest ?? Config.Empty)
         );
 
-    /// <summary>Ends a node without a word, and has the others remove it.</summary>
+    /// <summary>Terminates a node without leaving the cluster, and makes the others remove it.</summary>
     public async Task Crash(ActorSystem node)
     {
         var address = AkkaCluster.Get(node).SelfAddress;
@@ -139,7 +139,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
         nodes.ForEach(survivor => LoopbackFailureDetector.Miss(survivor, address));
     }
 
-    /// <summary>Lets a node leave in good order.</summary>
+    /// <summary>Makes a node leave the cluster gracefully.</summary>
     public async Task Leave(ActorSystem node)
     {
         nodes.Remove(node);

@@ -6,10 +6,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Eos.Tests.Support;
 
-/// <summary>
-/// Misses a node after as long a silence as any other, which a busy machine does not make; or at once, when a test says
-/// that it has ended.
-/// </summary>
+/// <summary>A deadline failure detector that also lets a test mark a node as unreachable immediately.</summary>
 public sealed class LoopbackFailureDetector(Config config, EventStream events) : FailureDetector
 {
     [ThreadStatic]
@@ -23,13 +20,13 @@ public sealed class LoopbackFailureDetector(Config config, EventStream events) :
 
     public override void HeartBeat() => _living?.HeartBeat();
 
-    /// <summary>This node misses that one from now on.</summary>
+    /// <summary>Makes <c>node</c> treat the address <c>dead</c> as unreachable from now on.</summary>
     public static void Miss(ActorSystem node, Address dead)
     {
         var detectors = AkkaCluster.Get(node).FailureDetector;
         detectors.Remove(dead);
         _isOfTheDead = true;
-        detectors.Heartbeat(dead); // makes a detector for it, on this thread
+        detectors.Heartbeat(dead); // Creates its detector on this thread.
         _isOfTheDead = false;
     }
 }

@@ -3,8 +3,8 @@ using Eos.Host;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A machine of the manual, played by a folder and ports of this one: it runs the lines that an administrator types
-/// there, and its service as the unit says.
+/// Simulates a host from the manual with a local folder and ports. Runs an administrator's commands, and the service as
+/// the systemd unit defines it.
 /// </summary>
 internal sealed class Machine : IAsyncDisposable
 {
@@ -52,18 +52,18 @@ internal sealed class Machine : IAsyncDisposable
         }
     }
 
-    /// <summary>Where a path of that machine is.</summary>
+    /// <summary>Maps a path on the simulated host to a local path.</summary>
     public string Of(string path) => _folder.Of(path.TrimStart('/'));
 
     /// <summary>Runs `eos`.</summary>
     public Task<Outcome> EosAsync(params IEnumerable<string> args) =>
         Child.RunAsync("eos.dll", Local(args), Environment);
 
-    /// <summary>For many commands to its running node, without a process for each.</summary>
+    /// <summary>Returns an in-process CLI for the running node, which avoids a process per command.</summary>
     public CommandLineInProcess CommandLine() =>
         new([StatusLine.Read(Of("/var/lib/eos"))!["remoting"]!], Of("/var/lib/eos/keytab"));
 
-    /// <summary>Returns when the node serves.</summary>
+    /// <summary>Starts the service and waits until the node is up.</summary>
     public async Task StartAsync()
     {
         var unit = File.ReadLines(RepositoryFile.Path("deploy/eos.service"))
@@ -100,7 +100,7 @@ internal sealed class Machine : IAsyncDisposable
         await _service.WaitForExitAsync();
     }
 
-    /// <summary>It dies with all its disks, and a new one gets its name.</summary>
+    /// <summary>Simulates the loss of the host with all its disks, and an empty replacement of the same name.</summary>
     public async Task LoseAsync()
     {
         await KillAsync();
@@ -125,7 +125,7 @@ internal sealed class Machine : IAsyncDisposable
             ("EOS_SOCKET", null),
         ];
 
-    /// <summary>With this machine's folders for paths, and the loopback address for its name.</summary>
+    /// <summary>Replaces paths with local folders, and the host name with the loopback address.</summary>
     private List<string> Local(IEnumerable<string> args)
     {
         var local = args.Select(arg => Paths.Any(arg.StartsWith) ? Of(arg) : arg).ToList();

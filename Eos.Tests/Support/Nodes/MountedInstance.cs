@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>A test that mounts, and runs programs there.</summary>
+/// <summary>A test that needs a FUSE mount and the given programs.</summary>
 public sealed class FuseFactAttribute : FactAttribute
 {
     public FuseFactAttribute(params string[] programs) =>
@@ -11,7 +11,7 @@ public sealed class FuseFactAttribute : FactAttribute
             )
             : "needs root with the right to mount, and /dev/fuse";
 
-    /// <summary>On an older version of Linux the test is reported as not run.</summary>
+    /// <summary>The min Linux version. The test is skipped on older kernels.</summary>
     public string MinKernel
     {
         get;
@@ -24,9 +24,7 @@ public sealed class FuseFactAttribute : FactAttribute
     } = "";
 }
 
-/// <summary>
-/// Three nodes, and `/eos/dev` mounted twice: at `$A` by the first node, and at `$B` by the HTTP ports, with a token.
-/// </summary>
+/// <summary>Three nodes with two mounts of /eos/dev: $A through the first node, and $B over HTTP.</summary>
 public sealed class MountedInstance : IAsyncLifetime
 {
     private const string Start = """
@@ -75,13 +73,13 @@ public sealed class MountedInstance : IAsyncLifetime
     }
 
     /// <summary>
-    /// Runs lines of bash, all of which must succeed, in a new directory: `$A` and `$B` on the mounts, `$E` in the
-    /// instance. They begin in the empty local folder `$L`.
+    /// Runs bash commands, all of which must succeed, in the empty local folder <c>$L</c>. A new directory is available
+    /// as <c>$A</c> and <c>$B</c> on the mounts, and as <c>$E</c> in the instance.
     /// </summary>
     public Task RunAsync(string lines, [System.Runtime.CompilerServices.CallerLineNumber] int line = 0) =>
         AskAsync(lines, line);
 
-    /// <summary>The same; returns what they print.</summary>
+    /// <summary>Runs commands like <see cref="RunAsync"/> and returns their output.</summary>
     public Task<string> AskAsync(string lines, int line = 0) =>
         RunScriptAsync(
             $$"""
@@ -96,7 +94,7 @@ public sealed class MountedInstance : IAsyncLifetime
             """
         );
 
-    /// <summary>Mounts a FUSE filesystem in a mount namespace of its own, which ends with the command.</summary>
+    /// <summary>Checks whether FUSE can be mounted, using a temporary mount namespace.</summary>
     private static bool TryMount()
     {
         const string script = """

@@ -6,8 +6,8 @@ using ChildProcess = System.Diagnostics.Process;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A child process that speaks in lines: started, asked on standard input, heard on standard output, killed and paused
-/// by signals. Disposing kills it; a child of ours also ends by itself when its standard input closes.
+/// A child process that is controlled by lines on stdin and stdout, and by signals. Disposal kills it. The test
+/// assembly's own program also exits when its stdin closes.
 /// </summary>
 public sealed partial class NodeProcess : IAsyncDisposable
 {
@@ -33,13 +33,13 @@ public sealed partial class NodeProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>Everything that it said so far.</summary>
+    /// <summary>All lines of stdout and stderr so far.</summary>
     public IReadOnlyCollection<string> Said => _said;
 
-    /// <summary>Starts this test assembly's own program with those arguments.</summary>
+    /// <summary>Starts the test assembly as a program with the given arguments.</summary>
     public static NodeProcess StartSelf(string name, params string[] arguments) => StartSelf(name, [], arguments);
 
-    /// <param name="environment">What it gets besides the environment of the tests.</param>
+    /// <param name="environment">Extra environment variables for the process.</param>
     public static NodeProcess StartSelf(string name, (string Name, string? Value)[] environment, string[] arguments) =>
         Start(
             name,
@@ -76,7 +76,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
         return node;
     }
 
-    /// <summary>Says a line to it.</summary>
+    /// <summary>Writes a line to the process's stdin.</summary>
     public async Task Say(string line)
     {
         await _process.StandardInput.WriteLineAsync(line);
@@ -84,15 +84,15 @@ public sealed partial class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes the first line that passes out of those that it has said or will say; the others stay to be heard. One
-    /// listener at a time.
+    /// Waits for the first unread output line that matches and consumes it; other lines stay unread. Supports only one
+    /// caller at a time.
     /// </summary>
     public async Task<string> Heard(Func<string, bool> wanted, TimeSpan within, string phase)
     {
         using var timeout = new CancellationTokenSource(within);
         while (true)
         {
-            var ended = _ended; // before the look: what it said last came before its end
+            var ended = _ended; // Read first, so that the last lines are not missed.
             lock (_unheard)
             {
                 var at = _unheard.FindIndex(l => wanted(l));
@@ -116,28 +116,28 @@ public sealed partial class NodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks and hears the answer, which starts with the given word.</summary>
+    /// <summary>Sends a line and waits for a reply that starts with the given prefix.</summary>
     public async Task<string> Ask(string line, string answer, TimeSpan within)
     {
         await Say(line);
         return await Heard(l => l.StartsWith(answer, StringComparison.Ordinal), within, line);
     }
 
-    /// <summary>kill -9.</summary>
+    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
     public async Task Kill()
     {
         Signal(SigKill);
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>SIGTERM, and waits for its end.</summary>
+    /// <summary>Sends SIGTERM and waits for the process to exit.</summary>
     public async Task Terminate()
     {
         Signal(SigTerminate);
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>Bytes of its memory that are not swapped out.</summary>
+    /// <summary>The resident memory of the process, in bytes.</summary>
     public long Memory
     {
         get
@@ -147,7 +147,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>User and system time that it has used.</summary>
+    /// <summary>The user and system CPU time of the process.</summary>
     public TimeSpan Spent
     {
         get
@@ -157,10 +157,10 @@ public sealed partial class NodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>SIGSTOP: it does nothing until <see cref="Continue"/>.</summary>
+    /// <summary>Suspends the process with SIGSTOP until <see cref="Continue"/> is called.</summary>
     public void Pause() => Signal(SigStop);
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Resumes the process with SIGCONT.</summary>
     public void Continue() => Signal(SigContinue);
 
     public string Transcript() => string.Join('\n', _said.TakeLast(200));

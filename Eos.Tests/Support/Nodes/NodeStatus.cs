@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support;
 
-/// <summary>The line that a node writes when it serves: words of key=value.</summary>
+/// <summary>The status line of key=value pairs that a node writes once it is up.</summary>
 internal sealed record NodeStatus(IReadOnlyDictionary<string, string> Values)
 {
     public string Remoting => Values["remoting"];
@@ -9,7 +9,7 @@ internal sealed record NodeStatus(IReadOnlyDictionary<string, string> Values)
     public string S3 => Values["s3"];
     public string Fst => Values["fst"];
 
-    /// <summary>Null until the file says that the node is up.</summary>
+    /// <summary>Reads the status file. Returns null if the node is not up yet.</summary>
     public static NodeStatus? Read(string file)
     {
         if (!File.Exists(file))

@@ -1,9 +1,9 @@
 namespace Eos.Tests.Support;
 
-/// <summary>Settings that let an actor system of a test talk as nodes do.</summary>
+/// <summary>Settings that make a test's actor system use the node transport.</summary>
 public static class NodeTransport
 {
-    /// <summary>Without a key nobody is let in.</summary>
+    /// <summary>Transport settings without a key, so all connections are rejected.</summary>
     public const string Hocon =
         """akka.remote.dot-netty.tcp { transport-class = "Eos.Remoting.TlsTransport, Eos.Actors", client = off }""";
 

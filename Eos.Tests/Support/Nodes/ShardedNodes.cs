@@ -8,10 +8,7 @@ using Eos.Namespace;
 
 namespace Eos.Tests.Support;
 
-/// <summary>
-/// Nodes in this process that hold directories and answer clients, with real sharding, on one journal; without
-/// filesystems.
-/// </summary>
+/// <summary>In-process mgm nodes with real cluster sharding, a shared journal and no filesystems.</summary>
 internal sealed class ShardedNodes : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -44,21 +41,21 @@ internal sealed class ShardedNodes : IAsyncDisposable
 
     public EosClient Client(int node) => _nodes[node % _nodes.Count].Client;
 
-    /// <summary>All entities of a shard type that are awake, on whichever node.</summary>
+    /// <summary>Returns the ids of the active entities of a shard type on all nodes.</summary>
     public async Task<IReadOnlySet<string>> AwakeAsync(string type)
     {
         var states = await Task.WhenAll(_nodes.Select(n => StateAsync(n.System, type)));
         return states.SelectMany(s => s.Shards).SelectMany(s => s.EntityIds).ToHashSet();
     }
 
-    /// <summary>The node where an entity is awake; -1: none.</summary>
+    /// <summary>Returns the index of the node where the entity is active, or -1 if there is none.</summary>
     public async Task<int> HomeOfAsync(string type, string entity)
     {
         var states = await Task.WhenAll(_nodes.Select(n => StateAsync(n.System, type)));
         return Array.FindIndex(states, s => s.Shards.Any(shard => shard.EntityIds.Contains(entity)));
     }
 
-    /// <summary>Directories go to sleep, as if their node had too little memory.</summary>
+    /// <summary>Passivates the directories, as if their node were low on memory.</summary>
     public Task SleepAsync(IReadOnlyCollection<DirectoryId> directories) =>
         Eventually.Is(
             () =>
@@ -74,7 +71,7 @@ internal sealed class ShardedNodes : IAsyncDisposable
             "the directories sleep"
         );
 
-    /// <summary>A node ends without a word.</summary>
+    /// <summary>Terminates a node without leaving the cluster.</summary>
     public async Task CrashAsync(int node)
     {
         var (system, client) = _nodes[node];

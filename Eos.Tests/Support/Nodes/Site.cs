@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Eos.Tests.Support;
 
-/// <summary>The three machines of the manual, and an administrator who types its lines.</summary>
+/// <summary>Simulates the three hosts of the manual and runs the manual's commands on them.</summary>
 internal sealed partial class Site : IAsyncDisposable
 {
     private readonly Dictionary<string, Machine> _machines = ((string[])["host1", "host2", "host3"]).ToDictionary(
@@ -10,7 +10,7 @@ internal sealed partial class Site : IAsyncDisposable
         name => new Machine(name)
     );
 
-    /// <summary>What words in capitals stand for. `TOKEN` and `BACKUP` are those that were printed last.</summary>
+    /// <summary>The values of uppercase placeholders. TOKEN and BACKUP hold the last values printed.</summary>
     public Dictionary<string, string> Meanings { get; } = [];
 
     public Machine this[string name] => _machines[name];
@@ -25,9 +25,9 @@ internal sealed partial class Site : IAsyncDisposable
         _machines.Remove(name);
     }
 
-    /// <summary>Runs the lines below a heading, each on the machines that its comment names, else on host1.</summary>
-    /// <param name="adapt">Changes the names and numbers of the example in each line, and the name host1.</param>
-    /// <returns>What they have printed.</returns>
+    /// <summary>Runs a section of the manual, each command on the hosts in its comment, or on host1.</summary>
+    /// <param name="adapt">Rewrites the example values in each line, and the name host1.</param>
+    /// <returns>The combined output.</returns>
     public async Task<string> FollowAsync(string page, string heading, Func<string, string>? adapt = null)
     {
         adapt ??= text => text;
@@ -43,7 +43,7 @@ internal sealed partial class Site : IAsyncDisposable
         return printed;
     }
 
-    /// <summary>What a command prints on host1, where it must succeed.</summary>
+    /// <summary>Runs an <c>eos</c> command on host1, asserts that it succeeds, and returns its output.</summary>
     public Task<string> EosAsync(string args) => TypeAsync(this["host1"], $"eos {args}");
 
     public async ValueTask DisposeAsync()

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// A copy of `./eos` in a folder of its own, with the program of this build behind it in place of a published one.
+/// A copy of the <c>./eos</c> script in a temporary folder, which runs this build instead of a published one.
 /// </summary>
 internal sealed class StartScript : IDisposable
 {
@@ -22,20 +22,20 @@ internal sealed class StartScript : IDisposable
     {
         File.Copy(RepositoryFile.Path("eos"), _folder.Of("eos"));
         WriteProgram("bin/eos", $"exec '{_folder.Of("eos")}' \"$@\"");
-        WriteProgram("bin/dotnet", "exit 0"); // the build has nothing to do
+        WriteProgram("bin/dotnet", "exit 0"); // Skips the build.
         _environment["PATH"] = $"{_folder.Of("bin")}:{Environment.GetEnvironmentVariable("PATH")}";
         _environment["TMPDIR"] = _folder.Of("tmp");
         Directory.CreateDirectory(_folder.Of("tmp"));
     }
 
-    /// <summary>The real program; in the script's PATH, one that does nothing comes first.</summary>
+    /// <summary>The path of the real <c>dotnet</c>, which a stub hides in the script's PATH.</summary>
     public static string Dotnet =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':')
             .Select(folder => Path.Combine(folder, "dotnet"))
             .First(File.Exists);
 
-    /// <summary>With the program of this build.</summary>
+    /// <summary>Creates a copy of the script that runs this build.</summary>
     public static StartScript OfThisBuild()
     {
         var script = new StartScript();
@@ -60,9 +60,7 @@ internal sealed class StartScript : IDisposable
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
-    /// <summary>
-    /// Runs a line as it is typed in the script's folder. What it leaves running does not keep this waiting.
-    /// </summary>
+    /// <summary>Runs a shell command in the script's folder, without waiting for its background processes.</summary>
     public async Task<Outcome> RunAsync(string line)
     {
         var output = Of("tmp/output");

@@ -10,8 +10,8 @@ using Eos.Kernel;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// An instance in one actor system of this process, whose filesystems have a data port each: to everybody else they are
-/// on different nodes.
+/// An instance in one in-process actor system. Each filesystem has its own data port, so it appears to be on a separate
+/// node.
 /// </summary>
 public sealed class StripedInstance : IAsyncDisposable
 {
@@ -62,10 +62,10 @@ public sealed class StripedInstance : IAsyncDisposable
 
     public FolderDisk DiskOf(FsId fs) => new(_folder.Of($"mount{fs}"));
 
-    /// <summary>The next commit of a copy does not reach its directory, so it is repeated.</summary>
+    /// <summary>Drops the next <c>AttachReplica</c> message to a directory, which forces a retry.</summary>
     public void LoseAttachment() => _losesAttachment = true;
 
-    /// <summary>The order of a service that has seen the file like this, whatever it is by now.</summary>
+    /// <summary>Sends a move order based on the given file information, which may be stale.</summary>
     internal Task<OrderResult> MoveAsync(GatewayProtocol.FileInformation seen, FsId from, FsId to)
     {
         var (file, content) = (seen.File, seen.File.Content);
@@ -89,14 +89,14 @@ public sealed class StripedInstance : IAsyncDisposable
         return _actors[to].Ask<OrderResult>(order, Eventually.Timeout);
     }
 
-    /// <summary>Its data port answers nobody any more.</summary>
+    /// <summary>Stops the filesystem's data port.</summary>
     public async Task StopAsync(FsId fs)
     {
         if (_endpoints.Remove(fs, out var endpoints))
             await endpoints.DisposeAsync();
     }
 
-    /// <summary>Administrators take it out of use, or into use again; returns when everybody knows.</summary>
+    /// <summary>Sets the filesystem's config status and waits until the change is visible.</summary>
     public async Task ConfigureAsync(FsId fs, string status)
     {
         await Client.AdministerAsync("fs", "config", [fs.ToString(), $"configstatus={status}"]);
@@ -107,7 +107,7 @@ public sealed class StripedInstance : IAsyncDisposable
         );
     }
 
-    /// <summary>Filesystems that have something of the file on their disks.</summary>
+    /// <summary>Returns the filesystems that have a copy of the file on disk.</summary>
     public ImmutableArray<FsId> Having(FileId file) =>
         [.. Enumerable.Range(1, 20).Select(id => new FsId((uint)id)).Where(fs => File.Exists(DiskOf(fs).PathOf(file)))];
 
@@ -152,7 +152,7 @@ public sealed class StripedInstance : IAsyncDisposable
         _actors[id] = filesystem.Actor;
     }
 
-    /// <summary>From filesystems to directories.</summary>
+    /// <summary>Forwards messages from filesystems to directories, and drops one on request.</summary>
     private sealed class LossyWay(StripedInstance instance, IActorRef directories) : UntypedActor
     {
         protected override void OnReceive(object message)

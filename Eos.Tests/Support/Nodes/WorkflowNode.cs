@@ -2,7 +2,7 @@ using Eos.Workflows;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A node that runs workflows and audits, with programs of its own and a folder that plays a tape.</summary>
+/// <summary>A node with workflows and auditing, test workflow programs, and a folder that simulates tape.</summary>
 public sealed class WorkflowNode : IAsyncLifetime
 {
     private const string Note = """
@@ -11,7 +11,7 @@ public sealed class WorkflowNode : IAsyncLifetime
         for word; do printf '[%s]' "$word"; done >> "$log"; echo >> "$log"
         """;
 
-    /// <summary>Ends with the code in a file; while that is missing, it waits.</summary>
+    /// <summary>A script that waits for a file and exits with the code in that file.</summary>
     private const string Obey = """
         #!/bin/sh
         echo "$EOS_WFE_ID" >> "$1.runs"
@@ -21,7 +21,7 @@ public sealed class WorkflowNode : IAsyncLifetime
         exit "$(cat "$1")"
         """;
 
-    /// <summary>Copies at once; it retrieves only while the file `mounted` is there.</summary>
+    /// <summary>A tape script that archives at once, but retrieves only if the file "mounted" exists.</summary>
     private const string Tape = """
         #!/bin/sh
         tape=${0%/*}; . "$tape/environment"
@@ -81,7 +81,7 @@ public sealed class WorkflowNode : IAsyncLifetime
         return outcome.Output;
     }
 
-    /// <summary>Makes a directory for everybody, with attributes `KEY=VALUE` below `sys.workflow.`.</summary>
+    /// <summary>Creates a world-writable directory with KEY=VALUE attributes under <c>sys.workflow.</c>.</summary>
     public async Task<string> FolderAsync(string name, params string[] actions)
     {
         var folder = $"/eos/dev/{name}";
@@ -92,7 +92,7 @@ public sealed class WorkflowNode : IAsyncLifetime
         return folder;
     }
 
-    /// <summary>Waits until an event of the file lies in that queue, and gives its attributes.</summary>
+    /// <summary>Waits until an event for the file is in the given queue, and returns its attributes.</summary>
     public async Task<string> EntryAsync(string queue, string path)
     {
         var id = (await CliAsync("fileinfo", path, "--fxid")).Split(' ')[^1].Trim();

@@ -3,8 +3,8 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Posix;
 
 /// <summary>
-/// A small tree in memory that behaves as the namespace should: the model of the model-based test. Paths are relative
-/// to its top; users are numbers, 0 is root.
+/// An in-memory reference model of the namespace for the model-based test. Paths are relative to its root. Users are
+/// uids, and 0 is root.
 /// </summary>
 internal sealed class PosixTree
 {
@@ -20,7 +20,7 @@ internal sealed class PosixTree
     {
         public uint Uid { get; set; }
 
-        /// <summary>Of files it decides nothing.</summary>
+        /// <summary>The permission bits. They have no effect on files.</summary>
         public int Mode { get; set; }
         public SortedDictionary<string, string> Attributes { get; init; } = new(StringComparer.Ordinal);
 
@@ -55,7 +55,7 @@ internal sealed class PosixTree
         public required string Target { get; init; }
     }
 
-    /// <summary>Where a path leads: the directory that holds its last name, and what it has there.</summary>
+    /// <summary>A resolved path: the parent directory, the last name, and the node if it exists.</summary>
     private readonly record struct Spot(Folder Parent, string Name, Node? Node);
 
     private sealed class No(params Errno[] why) : Exception
@@ -63,7 +63,7 @@ internal sealed class PosixTree
         public IReadOnlyList<Errno> Why => why;
     }
 
-    /// <summary>Does one command; the errnos that are right, and the lines that it shows.</summary>
+    /// <summary>Executes a command and returns the acceptable errnos and the expected output.</summary>
     public (IReadOnlyList<Errno> Why, string Shown) Do(TreeCommand command)
     {
         try
@@ -76,10 +76,10 @@ internal sealed class PosixTree
         }
     }
 
-    /// <summary>Another tree, the same as this one is now.</summary>
+    /// <summary>Returns a deep copy of the tree.</summary>
     public PosixTree Copy() => new((Folder)_top.Copy());
 
-    /// <summary>Every path with what it is, sorted.</summary>
+    /// <summary>All paths, sorted, with a suffix for directories and links.</summary>
     public IEnumerable<string> All => Below(_top, "").Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> Below(Folder folder, string path)
@@ -144,7 +144,7 @@ internal sealed class PosixTree
                 }
                 catch (No no) when (no.Why.Contains(Errno.NoEntry))
                 {
-                    throw new No(Errno.Fault); // `eos stat` says so
+                    throw new No(Errno.Fault); // The errno that `eos stat` returns.
                 }
                 break;
         }
@@ -199,7 +199,7 @@ internal sealed class PosixTree
         at.Parent.Entries.Remove(at.Name);
     }
 
-    /// <summary>`file rename`: nothing is replaced.</summary>
+    /// <summary>Models <c>file rename</c>, which never replaces the target.</summary>
     private void Rename(TreeCommand c)
     {
         var from = Find(c.User, c.Path);
@@ -214,7 +214,7 @@ internal sealed class PosixTree
         {
             throw new No([.. no.Why, Errno.NotPermitted]);
         }
-        var why = new List<Errno>(); // of several reasons any may be told
+        var why = new List<Errno>(); // Any of several applicable errors is acceptable.
         if (from.Node is Folder moved && IsWithin(to.Parent, moved))
             why.Add(Errno.Invalid);
         if (!MayWrite(c.User, from.Parent) || !MayWrite(c.User, to.Parent))
@@ -257,7 +257,7 @@ internal sealed class PosixTree
         }
         catch (No no) when (Find(c.User, c.Path).Node is Link)
         {
-            throw new No([.. no.Why, Errno.None]); // a link that leads nowhere may be listed itself
+            throw new No([.. no.Why, Errno.None]); // A dangling link may be listed itself.
         }
         switch (at.Node)
         {
@@ -268,12 +268,12 @@ internal sealed class PosixTree
                     throw new No(Errno.AccessDenied);
                 return string.Concat(folder.Entries.Keys.Select(name => name + "\n"));
             default:
-                // also of a link to a file: the name that was given
+                // Prints the given name, also for a link to a file.
                 return c.Path[(c.Path.LastIndexOf('/') + 1)..] + "\n";
         }
     }
 
-    /// <summary>What only its owner and root may change.</summary>
+    /// <summary>Resolves the command's path, and fails unless the user is the owner or root.</summary>
     private Node Owned(TreeCommand c)
     {
         var at = Entered(c);
@@ -285,7 +285,7 @@ internal sealed class PosixTree
     }
 
     /// <summary>
-    /// Of what lies in a directory that is closed to the caller nothing is said but no, in one errno or another.
+    /// Resolves the command's path. Without search permission on the parent, fails with any of several errnos.
     /// </summary>
     private Spot Entered(TreeCommand c)
     {
@@ -297,8 +297,7 @@ internal sealed class PosixTree
 
     private Spot Followed(uint user, string path, bool looks = false) => Find(user, path, follow: true, looks, 0);
 
-    /// <param name="looks">The caller only looks: then the last directory must be open to it. Who changes something
-    ///     is judged there, with another errno.</param>
+    /// <param name="looks">True to check access to the last directory now. Writes need another errno.</param>
     private Spot Find(uint user, string path, bool follow, bool looks, int links)
     {
         if (links > MaxLinks)

@@ -3,21 +3,21 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Posix;
 
 /// <summary>
-/// All states that a tree may have after what somebody was told: who is told nothing does not know whether the command
-/// happened, and the model follows both. Each answer rules out the states in which it would be wrong; when none is
-/// left, something was promised that does not hold.
+/// Tracks all states that the tree may be in, given the responses so far. A command without a response may or may not
+/// have run, so both states are kept. Each response rules out the states that contradict it; if none is left, there is
+/// a bug.
 /// </summary>
 internal sealed class PossibleTrees
 {
-    /// <summary>A client that gave up: everything else is an answer.</summary>
+    /// <summary>The exit code of a client that gave up. Any other code is a response.</summary>
     private const Errno NotAnswered = Errno.NoNetwork;
 
     private List<PosixTree> _trees = [new()];
 
-    /// <summary>Commands whose outcome nobody told.</summary>
+    /// <summary>The number of commands with an unknown outcome.</summary>
     public int Unknown { get; private set; }
 
-    /// <summary>Takes in what a command was answered; what is wrong with that, or null.</summary>
+    /// <summary>Records a command's outcome. Returns the mismatch, or null if the outcome is valid.</summary>
     public string? Told(TreeCommand command, Outcome outcome)
     {
         var code = (Errno)outcome.Code;
@@ -29,7 +29,7 @@ internal sealed class PossibleTrees
             _trees.AddRange(before);
             return null;
         }
-        // a renaming that is given up in a crash says so, and has not happened
+        // A rename that is aborted by a crash returns EBUSY and has no effect.
         var givenUp = code == Errno.Busy && command.Verb == TreeVerb.Rename;
         var left = givenUp ? before : [.. _trees.Where((_, i) => IsRight(expected[i]))];
         if (left.Count == 0)
@@ -47,7 +47,7 @@ internal sealed class PossibleTrees
             );
     }
 
-    /// <summary>Compares a walk over the whole tree; what is wrong, or null.</summary>
+    /// <summary>Returns null if a full listing matches a possible tree, or else the mismatch.</summary>
     public string? Fault(IReadOnlyList<string> found) =>
         _trees.Any(tree => tree.All.SequenceEqual(found))
             ? null

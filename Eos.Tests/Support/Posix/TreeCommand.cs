@@ -19,13 +19,13 @@ internal enum TreeVerb
     Look,
 }
 
-/// <summary>One command on a small tree, as somebody.</summary>
-/// <param name="Other">The second path of those that have one.</param>
+/// <summary>A command that a user runs on a small tree.</summary>
+/// <param name="Other">The second path, for commands that take one.</param>
 internal sealed record TreeCommand(TreeVerb Verb, uint User, string Path, string Other, string Value)
 {
     private static readonly string[] Names = ["a", "b", "c"];
 
-    /// <summary>Few names, so that commands meet.</summary>
+    /// <summary>Paths built from few names, so that commands often collide.</summary>
     private static Gen<string> Paths =>
         Gen.Choose(1, 3)
             .SelectMany(depth => Gen.ArrayOf(Gen.Elements(Names), depth))
@@ -54,7 +54,7 @@ internal sealed record TreeCommand(TreeVerb Verb, uint User, string Path, string
         : Gen.Elements("x", "y z")
         select new TreeCommand(verb, user, path, other, value);
 
-    /// <summary>The words of the command line, below that directory.</summary>
+    /// <summary>Returns the CLI arguments, with paths under the given directory.</summary>
     public string[] Arguments(string top) =>
         [
             "-r",

@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>What happens at a simulated moment.</summary>
+/// <summary>A queue of actions that run in simulated time.</summary>
 internal sealed class Agenda
 {
     private readonly PriorityQueue<Action, (long At, long Order)> _queue = new();

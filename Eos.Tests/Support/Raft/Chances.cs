@@ -1,6 +1,6 @@
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>Chance that a seed decides: the same seed is the same film.</summary>
+/// <summary>A seeded random number generator, which makes a simulation reproducible.</summary>
 internal sealed class Chances(ulong seed)
 {
     private ulong _state = seed * 0x9E3779B97F4A7C15 + 0x1234567;

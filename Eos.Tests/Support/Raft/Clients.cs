@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// Clients that write and read registers through whichever member they try, and remember what they were told and when.
+/// Simulated clients that read and write registers through any member, and record each response and its time.
 /// </summary>
 internal sealed class Clients(World world) : ISimClients
 {
@@ -88,7 +88,7 @@ internal sealed class Clients(World world) : ISimClients
             op.Refused = true;
     }
 
-    /// <summary>May have happened, may yet happen.</summary>
+    /// <summary>Leaves the operation pending, because it may have taken effect or may do so later.</summary>
     public void Unknown(ulong tag) { }
 
     public void MemberDied(MemberId member)
@@ -97,7 +97,7 @@ internal sealed class Clients(World world) : ISimClients
             _leader = null;
     }
 
-    /// <summary>Each register's history must be that of one register touched by one at a time.</summary>
+    /// <summary>Checks that the history of each register is linearizable.</summary>
     public void Check()
     {
         foreach (

@@ -3,53 +3,47 @@ using Eos.Raft;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// What a film is about: everything may go wrong in each, and what it is about goes wrong far more often.
+/// The focus of a simulation. Any fault can occur in every run, but the focused ones are far more frequent.
 /// </summary>
 internal enum Plot
 {
-    /// <summary>Any accident at any time.</summary>
+    /// <summary>Any fault at any time.</summary>
     Anything = 0,
 
     /// <summary>
-    /// Requests for votes come late, voters crash just after they have voted, leaders live for a few messages.
+    /// Vote requests are delayed, voters crash right after voting, and leaders last only a few messages.
     /// </summary>
     Elections = 1,
 
-    /// <summary>The leadership is handed over all the time, and the old leader is cut off while that happens.</summary>
+    /// <summary>Leadership is transferred constantly, and the old leader is partitioned during the transfer.</summary>
     HandOvers = 2,
 
-    /// <summary>The membership changes all the time, while the group is split.</summary>
+    /// <summary>Membership changes constantly while the group is partitioned.</summary>
     Memberships = 3,
 
     /// <summary>
-    /// A follower that no longer hears a living leader stands for election, and those that it asks have just been
-    /// restarted.
+    /// A follower that is cut off from a live leader starts an election, and the voters have just restarted.
     /// </summary>
     Restarts = 4,
 
-    /// <summary>It is about who uses the group, which works most of the time.</summary>
+    /// <summary>Faults are rare, because the run tests the group's clients.</summary>
     Users = 5,
 
-    /// <summary>
-    /// One votes and the others observe; its disk is slow, and it crashes when it has just sent something.
-    /// </summary>
+    /// <summary>A single voter with observers. The voter has a slow disk and crashes right after sending.</summary>
     Alone = 6,
 
     /// <summary>
-    /// Clocks differ by half, which is what the settings allow for, and the leader is cut off again and again.
+    /// Clock rates differ by 50%, the max that the settings allow, and the leader is partitioned repeatedly.
     /// </summary>
     Clocks = 7,
 }
 
-/// <summary>
-/// One run of a simulated group of five: its seed decides everything, and whoever has the seed can see it again.
-/// </summary>
-/// <param name="Voters">How many of the five vote at the beginning; the others are strangers until somebody adds
-///     them.</param>
-/// <param name="Drops">The share of messages that the network loses.</param>
-/// <param name="Users">Who uses the group, and so what it replicates; null: clients of registers.</param>
-/// <param name="Times">Other settings than those of the plot.</param>
-/// <param name="Late">The share of messages that are under way for up to 600 ms.</param>
+/// <summary>One simulation of a Raft group of five, reproducible from its seed.</summary>
+/// <param name="Voters">The number of initial voters. The other nodes join only when added.</param>
+/// <param name="Drops">The fraction of messages that are lost.</param>
+/// <param name="Users">Creates the clients, which define the replicated state. Null selects register clients.</param>
+/// <param name="Times">Raft settings that override the scenario's defaults.</param>
+/// <param name="Late">The fraction of messages that are delayed by up to 600 ms.</param>
 internal sealed record Film(
     ulong Seed,
     Plot Plot,
@@ -68,11 +62,11 @@ internal sealed record Film(
     public static Film Of(ulong seed)
     {
         var plot = (Plot)(seed % 5);
-        // where one forgetful voter is to make the difference there must be few
+        // A single voter that loses its state can decide the outcome only in a small group.
         return new Film(seed, plot, plot is Plot.Elections or Plot.Restarts ? 3 : 3 + (int)(seed / 5 % 3));
     }
 
-    /// <summary>One voter and four observers.</summary>
+    /// <summary>Creates a scenario with one voter and four observers.</summary>
     public static Film Alone(ulong seed) => new(seed, Plot.Alone, 1);
 
     public static Film OfClocks(ulong seed) => new(seed, Plot.Clocks, 3);
@@ -83,16 +77,16 @@ internal sealed record Film(
         return Plot == Plot.Alone ? voters with { Observers = [.. members.Skip(Voters)] } : voters;
     }
 
-    /// <summary>How much faster or slower than time a member's clock runs at most.</summary>
+    /// <summary>The max relative drift of a member's clock.</summary>
     public double Drift => Plot == Plot.Clocks ? 0.2 : Settings.ClockDrift;
 
-    /// <summary>The share of writes that take long.</summary>
+    /// <summary>The fraction of disk writes that are slow.</summary>
     public double SlowWrites => Plot == Plot.Alone ? 0.5 : 0.02;
 
     /// <summary>
-    /// About elections: waits that differ much, so that a voter is restarted and votes again before a late request
-    /// comes, and batches sent one by one. About restarts: waits that hardly differ, so that the follower that is cut
-    /// off stands soon, while the old leader's lease has some time left.
+    /// The Raft settings. <c>Elections</c> spreads the timeouts widely, so that a voter can restart and vote again
+    /// before a late request arrives, and sends batches one by one. <c>Restarts</c> uses a narrow range, so that a
+    /// partitioned follower starts an election while the old leader's lease is valid.
     /// </summary>
     public RaftSettings Settings =>
         Times
@@ -119,13 +113,13 @@ internal sealed record Film(
         );
 
     /// <summary>
-    /// How long a client waits between two operations. Where it is about elections the log must stand still at times:
-    /// only who has all of it may lead.
+    /// Returns a client's delay between operations. Election scenarios need idle periods, because only a member with an
+    /// up-to-date log can win.
     /// </summary>
     public TimeSpan Pace(Chances chances) =>
         Plot is Plot.Elections or Plot.Restarts ? chances.Between(20, 500) : chances.Between(5, 60);
 
-    /// <summary>Shows it to its end; throws <see cref="Violation"/> where safety ends.</summary>
+    /// <summary>Runs the simulation. Throws <see cref="Violation"/> if a safety property is broken.</summary>
     public World Show(Rules? rules = null)
     {
         var world = new World(this, rules ?? new Rules());

@@ -2,19 +2,17 @@ using System.Collections.Concurrent;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>A film that went wrong, and how.</summary>
+/// <summary>A failed simulation and its exception.</summary>
 internal sealed record Failure(Film Film, Exception Why)
 {
     public override string ToString() =>
         $"{(Why is Violation ? "violation" : "broken")}: seed {Film.Seed} ({Film.Plot}, {Film.Voters} voters) at {Why.Data["at"]}: {(Why is Violation ? Why.Message : Why)}";
 }
 
-/// <summary>Many films at a time, one on each processor.</summary>
+/// <summary>Runs simulations in parallel, one per processor.</summary>
 internal static class Films
 {
-    /// <summary>
-    /// Shows the films of these seeds, tells how many are done as it goes, and stops at the first that fails.
-    /// </summary>
+    /// <summary>Runs one simulation per seed and reports progress. Returns the first failure, or null.</summary>
     public static Failure? Show(
         IEnumerable<ulong> seeds,
         Action<long>? done = null,

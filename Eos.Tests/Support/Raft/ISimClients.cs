@@ -2,30 +2,30 @@ using Eos.Raft;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>What the members of a simulated group replicate.</summary>
+/// <summary>The state machine that a simulated group replicates.</summary>
 internal interface ISimState
 {
-    /// <summary>Applies a batch, which is one proposal: its tag, and what came of it.</summary>
+    /// <summary>Applies a batch that holds one proposal, and returns its tag and outcome.</summary>
     (ulong Tag, object? Outcome) Apply(LogBatch batch);
 
-    /// <summary>All of it, as a snapshot.</summary>
+    /// <summary>Serializes the whole state as a snapshot.</summary>
     byte[] Encode();
 }
 
-/// <summary>Who uses a simulated group, and remembers what they were told.</summary>
+/// <summary>The clients of a simulated group, which record the responses that they receive.</summary>
 internal interface ISimClients
 {
-    /// <summary>A tag of no operation.</summary>
+    /// <summary>A tag that belongs to no operation.</summary>
     public const ulong NoTag = 0;
 
     int Answered { get; }
 
-    /// <summary>The state of a member that starts, from a snapshot or from nothing.</summary>
+    /// <summary>Creates a member's state machine from a snapshot, or an empty one for null.</summary>
     ISimState Machine(byte[]? snapshot);
 
     void Start(TimeSpan until);
 
-    /// <summary>The answer of a state to the question of that tag.</summary>
+    /// <summary>Evaluates the query with the given tag on a state machine.</summary>
     object Look(ISimState machine, ulong tag);
 
     void Written(ulong tag, object? outcome);
@@ -34,11 +34,11 @@ internal interface ISimClients
 
     void NotTaken(ulong tag, MemberId? leader);
 
-    /// <summary>May have happened, may yet happen.</summary>
+    /// <summary>Reports an unknown outcome: the operation may have taken effect or may do so later.</summary>
     void Unknown(ulong tag);
 
     void MemberDied(MemberId member);
 
-    /// <summary>At the end: whether all that was told can be true.</summary>
+    /// <summary>Checks at the end of the run that all responses are consistent.</summary>
     void Check();
 }

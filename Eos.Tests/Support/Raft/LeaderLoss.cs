@@ -6,8 +6,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// Simulated groups of three in which nothing goes wrong except that the leader is killed, or asked to stop, again and
-/// again: how long it takes until another serves.
+/// Measures failover time in simulated groups of three whose leader is repeatedly killed or stopped, with no other
+/// faults.
 /// </summary>
 internal static class LeaderLoss
 {
@@ -17,8 +17,8 @@ internal static class LeaderLoss
     public static RaftSettings SettingsOf(string preset) =>
         RaftSettings.From(new Settings(EosNode.Configuration, "eos.raft"), preset);
 
-    /// <summary>The times of about so many ends, the shortest first.</summary>
-    /// <param name="asked">Leaders are not killed, but asked to stop.</param>
+    /// <summary>Returns the sorted failover times for about <c>kills</c> leader losses.</summary>
+    /// <param name="asked">True to stop leaders gracefully instead of killing them.</param>
     public static IReadOnlyList<TimeSpan> Times(RaftSettings settings, int kills, bool asked = false) =>
         [
             .. Enumerable
@@ -45,7 +45,7 @@ internal static class LeaderLoss
 
     private static List<TimeSpan> OfOne(ulong seed, RaftSettings settings, bool asked)
     {
-        // a short log: the simulated disk goes through all of it
+        // Keep the log short, because the simulated disk scans all of it.
         var film = new Film(
             seed,
             Plot.Users,
@@ -71,7 +71,7 @@ internal static class LeaderLoss
                 leader.Input(new Retire(leader.Now, ISimClients.NoTag));
             else
                 leader.Crash();
-            // a member that stands still for a while may miss that it was asked
+            // A member that stalls for a while may miss the request.
             while (asked && Find(world, leader) is null && world.Agenda.Now < killed + settings.ElectionMax)
                 world.Agenda.Step();
             if (asked && Find(world, leader) is null)

@@ -1,21 +1,20 @@
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// A call on one register. A write without an answer returns at the end of time and may never have happened.
+/// An operation on one register. An unanswered write ends at <c>long.MaxValue</c> and may not have taken effect.
 /// </summary>
 internal readonly record struct Call(bool IsWrite, long Value, long Start, long End);
 
 /// <summary>
-/// Whether the calls on one register can be put into an order, within their times, that one register explains (Lowe: a
-/// history is linearizable if that of each key is). Each value is written once and 0 is there at the beginning, so who
-/// read whom is known, and the question can be answered without a search (Gibbons and Korach, "Testing Shared
-/// Memories", theorem 4.4).
+/// Checks whether the history of one register is linearizable (Lowe: a history is linearizable if each key's is). Each
+/// value is written once and the initial value is 0, so every read maps to one write and no search is needed (Gibbons
+/// and Korach, "Testing Shared Memories", theorem 4.4).
 /// </summary>
 internal static class Linearizability
 {
     /// <summary>
-    /// The calls that have to do with one value. With <see cref="FirstEnd"/> before <see cref="LastStart"/> the
-    /// register has this value all that time; else all calls overlap, and one moment between the two is enough.
+    /// The calls for one value. If <see cref="FirstEnd"/> is before <see cref="LastStart"/>, the register holds the
+    /// value for that whole interval. Otherwise all calls overlap, and one instant is enough.
     /// </summary>
     private sealed record Zone(long Value, long FirstEnd, long LastStart)
     {
@@ -24,7 +23,7 @@ internal static class Linearizability
 
     public static bool Holds(IReadOnlyList<Call> calls) => Fault(calls) is null;
 
-    /// <summary>What no order explains, or null.</summary>
+    /// <summary>Returns a description of the violation, or null if the calls are linearizable.</summary>
     public static string? Fault(IReadOnlyList<Call> calls)
     {
         var zones = new List<Zone>();
@@ -37,7 +36,7 @@ internal static class Linearizability
                 throw new ArgumentException($"{cluster.Key} is written twice: whom did a reader read?");
             if (cluster.Any(c => !c.IsWrite && c.End < writes[0].Start))
                 return $"{cluster.Key} was read before it was written";
-            // a write without an answer that nobody read may as well not have happened
+            // An unanswered write that was never read can be ignored.
             if (writes[0].End == long.MaxValue && cluster.Count() == 1)
                 continue;
             zones.Add(new Zone(cluster.Key, cluster.Min(c => c.End), cluster.Max(c => c.Start)));
@@ -55,7 +54,7 @@ internal static class Linearizability
         return null;
     }
 
-    /// <summary>The last of these disjoint zones that begins before that time.</summary>
+    /// <summary>Returns the last of the sorted, disjoint zones that starts before the given time.</summary>
     private static Zone? LastBefore(List<Zone> lasting, long time)
     {
         var low = 0;

@@ -3,7 +3,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>What goes wrong in a film: accidents at any moment, and those of its plot just when they hurt.</summary>
+/// <summary>Injects faults into a simulation: random ones at any time, and targeted ones at critical moments.</summary>
 internal sealed class Nemesis(World world)
 {
     private readonly HashSet<(MemberId, Term)> _late = [];
@@ -40,7 +40,7 @@ internal sealed class Nemesis(World world)
 
     private bool Over => world.Agenda.Now >= _until;
 
-    /// <summary>How much longer than others that message is under way.</summary>
+    /// <summary>Returns the extra network delay for a message.</summary>
     public TimeSpan HoldsUp(MemberId from, IPeerMessage message) =>
         world.Film.Plot switch
         {
@@ -57,24 +57,24 @@ internal sealed class Nemesis(World world)
         switch (world.Film.Plot, message)
         {
             case (Plot.Restarts, AskPreVote or AskVote) when Chances.Of(0.5):
-                // The voter was restarted and does not remember when it heard its leader.
+                // Restart the voter, so that it loses the time of the leader's last heartbeat.
                 world.Agenda.After(Chances.Between(0, 3), () => Bounce(world.Member(to), 0.2, 2));
                 break;
             case (Plot.Elections, AskVote) when Chances.Of(0.3):
                 _late.Add((from, message.Term));
                 break;
             case (Plot.Elections, Vote { Granted: true }) when Chances.Of(0.5):
-                // The voter dies with its vote under way and is back before a late request; its leader reaches nobody.
+                // The voter crashes with its vote in flight and restarts before a late request. Its leader is cut off.
                 world.Net.Split([to], oneWay: true, Chances.Between(100, 500));
                 world.Agenda.After(Chances.Between(0, 5), () => Bounce(world.Member(from), 1, 6));
                 break;
             case (Plot.Elections, Append { Batches.IsEmpty: true }) when Chances.Of(0.1):
-                // A leader that has its marker on its own disk only.
+                // The leader has its marker entry only on its own disk.
                 world.Net.Split([from], oneWay: false, Chances.Between(30, 120));
                 world.Agenda.After(Chances.Between(8, 60), () => Bounce(world.Member(from), 1, 40));
                 break;
             case (Plot.Elections, Append) when Chances.Of(0.15):
-                // A leader that reached one or two with some of what it has, and nobody with this.
+                // The leader has replicated part of its log to one or two members, and this append to none.
                 world.Net.Split([from], oneWay: false, Chances.Between(60, 300));
                 world.Agenda.After(Chances.Between(1, 60), () => Bounce(world.Member(from), 1, 100));
                 break;
@@ -97,7 +97,7 @@ internal sealed class Nemesis(World world)
         world.Agenda.After(Chances.Between(fromMs, toMs), () => Often(fromMs, toMs, what));
     }
 
-    /// <summary>One follower stops hearing a leader that the others hear well.</summary>
+    /// <summary>Cuts the link from the leader to one follower.</summary>
     private void NotHeard(double fromMs, double toMs, bool oneWay)
     {
         if (world.Leader is not { } leader)
@@ -137,7 +137,7 @@ internal sealed class Nemesis(World world)
     private void SplitAnyhow(bool oneWay, TimeSpan time) =>
         world.Net.Split(world.Members.Where(_ => Chances.Of(0.5)).Select(m => m.Id).ToHashSet(), oneWay, time);
 
-    /// <summary>Crashes that member and starts it again.</summary>
+    /// <summary>Crashes a member and restarts it after a random delay.</summary>
     private void Bounce(SimMember victim, double fromMs, double toMs)
     {
         if (Over || !victim.Up)

@@ -3,12 +3,12 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>Links that delay, drop, repeat and reorder, and can be cut, also one way.</summary>
+/// <summary>A simulated network that delays, drops, duplicates and reorders messages, and cuts links.</summary>
 internal sealed class Net(World world)
 {
     private readonly Dictionary<(MemberId, MemberId), TimeSpan> _cutUntil = [];
 
-    /// <summary>Cuts these members off from all others, or only their words, for so long.</summary>
+    /// <summary>Partitions members from the rest for a time, or drops only their outgoing messages.</summary>
     public void Split(HashSet<MemberId> side, bool oneWay, TimeSpan time)
     {
         foreach (var a in world.Members.Select(m => m.Id).Where(side.Contains))

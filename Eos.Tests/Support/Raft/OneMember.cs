@@ -5,7 +5,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>The rules of one member of three, alone: the test is its disk, its clock and the other two.</summary>
+/// <summary>Drives one Raft member of three. The test simulates its disk, its clock and its peers.</summary>
 internal sealed class OneMember
 {
     public static readonly MemberId Self = new("a:1"),
@@ -38,7 +38,7 @@ internal sealed class OneMember
 
     public void Pass(TimeSpan time) => Now += time;
 
-    /// <summary>Its state is empty, and its log is as before.</summary>
+    /// <summary>Empties the state machine and keeps the log.</summary>
     public void LoseState() =>
         State = State with { NeedsSnapshot = true, AppliedUpTo = LogIndex.None, Snapshot = null };
 
@@ -52,19 +52,19 @@ internal sealed class OneMember
     public IReadOnlyList<Effect> Hears(MemberId from, IPeerMessage message) =>
         Do(now => new Received(now, from, message));
 
-    /// <summary>What it says to that message.</summary>
+    /// <summary>Delivers a message and returns the member's reply.</summary>
     public T Answers<T>(MemberId from, IPeerMessage message)
         where T : IPeerMessage =>
         Assert.Single(Hears(from, message).OfType<Send>().Where(e => e.To == from).Select(e => e.Message).OfType<T>());
 
-    /// <summary>Its disk has all of its log.</summary>
+    /// <summary>Reports the whole log as persisted.</summary>
     public void Store() => Do(now => new Stored(now, State.Log.Last));
 
-    /// <summary>A follower has everything up to there.</summary>
+    /// <summary>Delivers a follower's acknowledgement of all entries up to the index.</summary>
     public IReadOnlyList<Effect> Has(MemberId follower, LogIndex upTo) =>
         Hears(follower, new Appended(State.Term, upTo, Now));
 
-    /// <summary>It follows a leader that has sent it entries, one in each batch.</summary>
+    /// <summary>Makes the member follow a leader and store its entries, one per batch.</summary>
     public void Follows(MemberId leader, Term term, LogPosition previous, int entries, LogIndex committed)
     {
         var batches = Enumerable
@@ -75,7 +75,7 @@ internal sealed class OneMember
         Store();
     }
 
-    /// <summary>It is silent for long enough, and stands.</summary>
+    /// <summary>Lets the election timeout expire and makes the member a candidate.</summary>
     public void Stands()
     {
         Pass(State.Settings.ElectionMax * 2);
@@ -84,7 +84,7 @@ internal sealed class OneMember
         Assert.Equal(RoleKind.Candidate, State.Role);
     }
 
-    /// <summary>It is elected, and its marker is committed.</summary>
+    /// <summary>Elects the member and commits its marker entry.</summary>
     public void Leads()
     {
         Stands();
@@ -94,7 +94,7 @@ internal sealed class OneMember
         Assert.Equal((RoleKind.Leader, Last), (State.Role, State.Committed));
     }
 
-    /// <summary>As the leader: so many entries, which the second member has at once.</summary>
+    /// <summary>Proposes entries as the leader and commits them with the second member's acknowledgement.</summary>
     public void Commits(int entries)
     {
         for (var i = 0; i < entries; i++)
@@ -104,7 +104,7 @@ internal sealed class OneMember
         Assert.Equal(Last, State.Committed);
     }
 
-    /// <summary>A snapshot of all that is committed.</summary>
+    /// <summary>Reports a snapshot of all committed entries.</summary>
     public void Snapshots() =>
         Do(now => new SnapshotMade(
             now,

@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Logs and batches for tests, and calls that wait for the callback.</summary>
+/// <summary>Test helpers that create Raft logs and batches, and wrap the log's callbacks in tasks.</summary>
 internal static class RaftLogs
 {
     public static readonly RaftLogIdentity Owner = new("cluster", new MemberId("a:7777"));
@@ -92,8 +92,8 @@ internal static class RaftLogs
 }
 
 /// <summary>
-/// A process that appends to a log without end and says <c>ACK index</c> for what is stored, and <c>DISK …</c> when the
-/// disk refuses or works again; it ends when standard input closes.
+/// A helper process that appends to a log until stdin closes. Prints <c>ACK index</c> for each stored entry, and
+/// <c>DISK …</c> when the disk fails or recovers.
 /// </summary>
 internal static class RaftLogWriter
 {

@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>The rules under test, or a double of them with one rule switched off.</summary>
+/// <summary>The Raft rules under test. Mutants override them to disable one rule.</summary>
 internal class Rules
 {
     public virtual Step Next(RaftState state, IInput input) => RaftStep.Next(state, input);
@@ -13,12 +13,12 @@ internal class Rules
 
     public virtual bool Holds(RaftState state, Instant now) => Lease.Holds(state, now);
 
-    /// <summary>The films in which the double shows what it is.</summary>
+    /// <summary>Creates, from a seed, a scenario that exposes this mutant's bug.</summary>
     public virtual Func<ulong, Film> Film => Raft.Film.Of;
 
-    /// <summary>Whether effects run before what they wait for is on disk.</summary>
+    /// <summary>Whether effects run before the writes that they depend on are on disk.</summary>
     public virtual bool IgnoresBarriers => false;
 
-    /// <summary>How a message looks when it arrives.</summary>
+    /// <summary>Returns the message as the receiver gets it. Mutants may alter it.</summary>
     public virtual IPeerMessage Deliver(IPeerMessage message, Instant now) => message;
 }

@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// The five properties of the paper's Figure 3, checked after every step, and that at most one member believes in a
+/// Checks after every step the five safety properties of the Raft paper's Figure 3, and that at most one member holds a
 /// read lease.
 /// </summary>
 internal sealed class Safety(World world)
@@ -13,7 +13,7 @@ internal sealed class Safety(World world)
     private readonly Dictionary<(LogIndex First, Term Term), (LogPosition Previous, LogBatch Batch)> _batches = [];
     private readonly SortedDictionary<ulong, LogPosition> _committed = [];
 
-    /// <summary>The term in which each was committed first: only leaders of later terms must have it.</summary>
+    /// <summary>The term in which each entry was first committed. Only later leaders must have the entry.</summary>
     private readonly Dictionary<ulong, Term> _committedIn = [];
     private readonly Dictionary<ulong, LogBatch> _applied = [];
     private readonly Dictionary<MemberId, LogIndex> _seenCommit = [];
@@ -23,8 +23,8 @@ internal sealed class Safety(World world)
     public void Booted(SimMember m) => _seenCommit[m.Id] = m.State.Committed;
 
     /// <summary>
-    /// A term that reached neither the member's disk nor anybody else has not been: it may lead the same term again,
-    /// with other entries.
+    /// Discards a term that reached neither the member's disk nor a peer. The member may lead that term again, with
+    /// different entries.
     /// </summary>
     public void Crashed(SimMember m, Term onDisk)
     {

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>`./eos chaos --sim`: films for as long as wanted, on all processors.</summary>
+/// <summary>Implements <c>./eos chaos --sim</c>, which runs Raft simulations on all processors.</summary>
 internal static class SimChaos
 {
     private const string Usage = "usage: ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]";

@@ -7,7 +7,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>The real machine in a simulated member: a proposal is a tag and an entry.</summary>
+/// <summary>Runs the real key-value state machine in a simulated member. A proposal is a tag and an entry.</summary>
 internal sealed class SimKv : ISimState
 {
     private static readonly Shape<KvRow> Row = new(
@@ -24,9 +24,8 @@ internal sealed class SimKv : ISimState
     private readonly Func<LogBatch, IEntry, IEntry> _seen;
     private readonly Action<LogBatch, IEntry, IAnswer> _applied;
 
-    /// <param name="applied">Hears every entry that is applied here, and what came of it.</param>
-    /// <param name="seen">The entry as the machine sees it: another than was sent only in tests of the films
-    ///     themselves.</param>
+    /// <param name="applied">Called with each applied entry and its result.</param>
+    /// <param name="seen">Rewrites entries before they are applied, to test the simulation itself.</param>
     public SimKv(byte[]? snapshot, Func<LogBatch, IEntry, IEntry> seen, Action<LogBatch, IEntry, IAnswer> applied)
     {
         _seen = seen;

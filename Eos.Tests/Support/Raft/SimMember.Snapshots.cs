@@ -3,7 +3,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>Snapshots: made, sent, taken in.</summary>
+/// <summary>Creates, sends and installs snapshots.</summary>
 internal sealed partial class SimMember
 {
     private void MakeSnapshot()

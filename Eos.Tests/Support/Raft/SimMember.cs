@@ -6,12 +6,12 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// The shell of a simulated member: a disk that loses what was not synced, a clock that drifts, the state machine of
-/// those who use the group.
+/// Hosts a simulated member's Raft logic, with a disk that loses unsynced writes, a drifting clock and the clients'
+/// state machine.
 /// </summary>
 internal sealed partial class SimMember
 {
-    /// <summary>What survives a crash.</summary>
+    /// <summary>The state that survives a crash.</summary>
     private sealed class Disk
     {
         public Term Term;
@@ -57,7 +57,7 @@ internal sealed partial class SimMember
 
     public ISimState Machine { get; private set; } = null!;
 
-    /// <summary>This member's clock: goes on while it is paused, at its own speed.</summary>
+    /// <summary>The member's clock, which drifts and keeps running while the member is paused.</summary>
     public Instant Now => new((long)(_world.Agenda.Now.Ticks * 100 * (1 + _drift)) + 1_000_000_000_000);
 
     public void Boot()
@@ -107,7 +107,7 @@ internal sealed partial class SimMember
 
     public void Crash()
     {
-        // What the disk was told and had not confirmed is gone, all but a prefix of it.
+        // Only a random prefix of the unconfirmed writes survives.
         var kept = _writes.Count == 0 ? 0 : _world.Chances.Below(_writes.Count + 1);
         foreach (var write in _writes.Take(kept))
             Put(write.What);
@@ -130,7 +130,7 @@ internal sealed partial class SimMember
         _world.Agenda.After(_world.Chances.Between(8, 12), () => Tick(life));
     }
 
-    /// <summary>A request of a client; it waits while this member is stopped, and is lost when it dies.</summary>
+    /// <summary>Delivers a client request, which waits while the member is paused and is lost in a crash.</summary>
     public void Request(Func<Instant, IInput> request)
     {
         var life = _life;
@@ -148,7 +148,7 @@ internal sealed partial class SimMember
     }
 
     /// <summary>
-    /// One step at a time: what the effects of a step bring up waits until that step's own effects are under way.
+    /// Processes inputs one at a time. Inputs raised by a step's effects wait until all those effects are issued.
     /// </summary>
     public void Input(IInput input)
     {
@@ -186,7 +186,7 @@ internal sealed partial class SimMember
     }
 
     /// <summary>
-    /// Every write of a step joins the disk's queue at once, in order; what follows a write waits for it.
+    /// Queues a step's writes in order, and defers each later effect until the preceding write is synced.
     /// </summary>
     private void Run(IReadOnlyList<Effect> effects)
     {
@@ -340,8 +340,7 @@ internal sealed partial class SimMember
         {
             _reads.Remove(read);
             var value = _world.Clients.Look(Machine, read.Tag);
-            // The process may be stopped between reading the value and looking at the clock; what counts is the clock
-            // after.
+            // The process may pause between reading the value and checking the lease, so the later time counts.
             if (_world.Chances.Of(0.01))
                 Pause();
             var life = _life;

@@ -4,7 +4,7 @@ using Eos.Raft;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>Registers with names and numbers.</summary>
+/// <summary>A state machine of named integer registers.</summary>
 internal sealed class SimRegisters(byte[]? snapshot) : ISimState
 {
     public SortedDictionary<string, long> Values { get; } = snapshot is null ? [] : Decode(snapshot);

@@ -5,7 +5,7 @@ using static Eos.Raft.RaftNodeProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>One member of a group on loopback, with an actor system of its own and what survives a restart.</summary>
+/// <summary>A Raft member on loopback, with its own actor system and with storage that survives restarts.</summary>
 internal sealed class TestMember(int port, string folder, string hocon)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
@@ -23,7 +23,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
 
     public IActorRef Actor { get; private set; } = null!;
 
-    /// <summary>Why the member has stopped itself.</summary>
+    /// <summary>Completes with the error that made the member stop itself.</summary>
     public Task<Exception> Stopped { get; private set; } = null!;
 
     public ulong KeepEvery { get; set; } = 1_000_000;
@@ -61,7 +61,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
 
     public Task Stop() => System.Terminate().WaitAsync(Timeout);
 
-    /// <summary>Its files are gone.</summary>
+    /// <summary>Deletes the member's files.</summary>
     public void Lose() => Directory.Delete(Folder, recursive: true);
 
     public Task<MemberStatus> Describe() => Actor.Ask<MemberStatus>(new DescribeMember(), Timeout);
@@ -73,7 +73,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
         return submission;
     }
 
-    /// <summary>Asks for a change of members or of the leader.</summary>
+    /// <summary>Requests a membership or leader change, and returns "done" or the reason for the failure.</summary>
     public async Task<string> Change(object request) =>
         await Actor.Ask<object>(request, Timeout) switch
         {
@@ -90,7 +90,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
     }
 }
 
-/// <summary>Members on loopback that know each other's addresses.</summary>
+/// <summary>A Raft group of test members on loopback.</summary>
 internal sealed class TestGroup : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -102,7 +102,7 @@ internal sealed class TestGroup : IAsyncDisposable
 
     public IReadOnlyList<TestMember> Members => _members;
 
-    /// <summary>Makes the founders; they are not started yet.</summary>
+    /// <summary>Creates the initial members without starting them.</summary>
     public static TestGroup Of(int count, string hocon = "")
     {
         var group = new TestGroup();
@@ -116,7 +116,7 @@ internal sealed class TestGroup : IAsyncDisposable
         return group;
     }
 
-    /// <summary>The same, started, with a leader that serves.</summary>
+    /// <summary>Creates and starts a group, and waits until its leader is ready.</summary>
     public static async Task<TestGroup> Start(int count, string hocon = "", Action<TestMember>? before = null)
     {
         var group = Of(count, hocon);
@@ -134,7 +134,7 @@ internal sealed class TestGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>One more member, which is not among the founders; it is not started yet.</summary>
+    /// <summary>Creates a member that is not in the initial membership, without starting it.</summary>
     public TestMember AddOutsider(string hocon = "") =>
         Add(
             FreePort.Take(1)[0],
@@ -142,7 +142,7 @@ internal sealed class TestGroup : IAsyncDisposable
             string.Join(", ", _members.Select(m => $"\"{m.Id}\""))
         );
 
-    /// <summary>Waits until a member that runs serves, and gives it.</summary>
+    /// <summary>Waits until a running member is a ready leader, and returns it.</summary>
     public async Task<TestMember> Leader(params TestMember[] notThese)
     {
         TestMember? leader = null;
@@ -160,7 +160,7 @@ internal sealed class TestGroup : IAsyncDisposable
         return leader!;
     }
 
-    /// <summary>Writes until it is applied, through whoever leads; what is unknown is tried again.</summary>
+    /// <summary>Submits an entry to the current leader, and retries until it is applied.</summary>
     public async Task Write(string entry)
     {
         while (true)
@@ -172,14 +172,14 @@ internal sealed class TestGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>The members that run and do not lead.</summary>
+    /// <summary>Returns the running members other than the leader.</summary>
     public async Task<TestMember[]> Followers()
     {
         var leader = await Leader();
         return [.. Running.Where(m => m != leader)];
     }
 
-    /// <summary>Waits until all that run hold the same, and gives it.</summary>
+    /// <summary>Waits until the given (or all running) members have the same state, and returns it.</summary>
     public async Task<string> Agreed(params TestMember[] among)
     {
         var all = among.Length > 0 ? among : [.. Running];

@@ -5,7 +5,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>What of a <see cref="TestMachine"/> survives its process.</summary>
+/// <summary>The state of a <see cref="TestMachine"/> that survives a restart.</summary>
 internal sealed class TestMachineDisk
 {
     public (SnapshotInfo Info, byte[] Bytes)? Snapshot;
@@ -15,8 +15,8 @@ internal sealed class TestMachineDisk
 }
 
 /// <summary>
-/// A state of registers in memory: entries are "key=value", an outcome is what the register held before. Works on one
-/// thread of its own, as a real one does.
+/// An in-memory state machine of registers. An entry is "key=value", and its outcome is the previous value. Runs on its
+/// own thread, like the real one.
 /// </summary>
 internal sealed class TestMachine : IStateMachine
 {
@@ -54,10 +54,10 @@ internal sealed class TestMachine : IStateMachine
 
     public SnapshotInfo Opened => _disk.Opened;
 
-    /// <summary>Asked with each answer in hand before the shell is: false makes an answer stale.</summary>
+    /// <summary>A hook that runs before each lease check of a read. Returning false makes the read stale.</summary>
     public Func<bool> Believes { get; set; } = () => true;
 
-    /// <summary>From now on this machine computes something else than the others.</summary>
+    /// <summary>Whether this machine stores wrong values, so that it diverges from the other members.</summary>
     public bool Lies { get; set; }
 
     public string Dump() => string.Join(';', Snapshot().Select(r => $"{r.Key}={r.Value}"));
@@ -158,7 +158,7 @@ internal sealed class TestMachine : IStateMachine
             return _digests.GetValueOrDefault(index);
     }
 
-    /// <summary>Says that the disk refuses, or works again.</summary>
+    /// <summary>Reports a disk error to the owner, or recovery if the error is null.</summary>
     public void Disk(Exception? trouble) => _owner.Disk(trouble);
 
     public void Dispose()
@@ -229,7 +229,7 @@ internal sealed class TestMachine : IStateMachine
         );
 }
 
-/// <summary>What became of a submission.</summary>
+/// <summary>The outcome of a submission.</summary>
 internal enum Fate
 {
     Applied,
@@ -237,7 +237,7 @@ internal enum Fate
     Unknown,
 }
 
-/// <summary>An entry "key=value"; a second answer is an error.</summary>
+/// <summary>A submission of a "key=value" entry. Throws if it is answered twice.</summary>
 internal sealed class TestSubmission(string entry) : ISubmission
 {
     private readonly TaskCompletionSource<(Fate Fate, string Text, MemberId? Leader)> _answer = new(
@@ -255,7 +255,7 @@ internal sealed class TestSubmission(string entry) : ISubmission
     public void Unknown(string why) => _answer.SetResult((Fate.Unknown, why, null));
 }
 
-/// <summary>Asks for a register; null when it was refused.</summary>
+/// <summary>A read of one register. The result is null if the read was rejected.</summary>
 internal sealed class TestReading(string key) : IReading
 {
     private readonly TaskCompletionSource<string?> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);

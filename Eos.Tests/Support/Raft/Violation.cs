@@ -1,4 +1,4 @@
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>A safety property was broken; the text says which, where and when.</summary>
+/// <summary>Thrown when a simulation violates a safety property.</summary>
 internal sealed class Violation(string what) : Exception(what);

@@ -3,8 +3,8 @@ using System.Collections;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>
-/// Wing and Gong's search with memory: is there an order of the calls, within their times, that one register explains?
-/// It takes for ever where many writes overlap, so it only judges <see cref="Linearizability"/> on short histories.
+/// Wing and Gong's linearizability search with memoization, for one register. It is too slow for many overlapping
+/// writes, so it only cross-checks <see cref="Linearizability"/> on short histories.
 /// </summary>
 internal static class WingGong
 {
@@ -32,7 +32,7 @@ internal static class WingGong
             return true;
         for (var i = first; i < calls.Count && calls[i].Start <= earliestEnd; i++)
         {
-            // a read that fits now may as well be now: it changes nothing, and nothing has to come before it
+            // A matching read can always go first: it changes nothing, and no call has to precede it.
             if (done[i] || calls[i].IsWrite || calls[i].Value != value)
                 continue;
             done[i] = true;

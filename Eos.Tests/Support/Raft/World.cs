@@ -2,7 +2,7 @@ using Eos.Raft;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>A Raft group in one thread: virtual time, network, disks and clocks.</summary>
+/// <summary>A single-threaded simulation of a Raft group, with virtual time, network, disks and clocks.</summary>
 internal sealed class World
 {
     public World(Film film, Rules rules)
@@ -35,9 +35,7 @@ internal sealed class World
 
     public SimMember? Leader => Members.FirstOrDefault(m => m is { Up: true, State.Role: RoleKind.Leader });
 
-    /// <summary>
-    /// Lets the film run with faults, then heals everything and lets it settle; checks the history at the end.
-    /// </summary>
+    /// <summary>Runs with faults, then heals everything, lets the group settle and checks the history.</summary>
     public void Run(TimeSpan faults, TimeSpan calm)
     {
         Clients.Start(faults);

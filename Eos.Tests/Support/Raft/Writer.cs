@@ -5,9 +5,10 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>A node as far as leases and one journal go: renews its session, takes the shard bound to it, claims the
-/// journal and appends, until one of these fails. It also wants a role, whose lease is longer than the session and goes
-/// with it.</summary>
+/// <summary>
+/// A simulated node that renews its session, acquires the shard bound to it, claims the journal and appends until a
+/// step fails. It also competes for a role, whose longer lease ends with the session.
+/// </summary>
 internal sealed class Writer
 {
     private static readonly TimeSpan Duration = TimeSpan.FromMilliseconds(500);
@@ -46,10 +47,10 @@ internal sealed class Writer
         _drift = (world.Chances.Unit() - 0.5) * 2 * world.Settings.ClockDrift;
     }
 
-    /// <summary>It answers clients from the state of its entity, by its own clock.</summary>
+    /// <summary>Whether the node may answer clients from its entity's state, according to its own clock.</summary>
     public bool MayAnswer => _activation != 0 && !_paused && Now < _deadline;
 
-    /// <summary>Of the grant of the role; 0: it never had one under this session.</summary>
+    /// <summary>The fencing token of the role lease, or 0 if the role was never granted in this session.</summary>
     public ulong Role { get; private set; }
 
     public bool MayAct =>
@@ -120,11 +121,11 @@ internal sealed class Writer
             _world.Agenda.After(_world.Chances.Between(60, 120), Renew);
     }
 
-    /// <summary>Log time runs at a leader's speed, this clock at its own: between them lies twice the bound.</summary>
+    /// <summary>Shortens a lease to allow for drift of both the leader's clock and this node's clock.</summary>
     private TimeSpan Believed(TimeSpan duration) =>
         duration * ((1 - _world.Settings.ClockDrift) / (1 + _world.Settings.ClockDrift));
 
-    /// <summary>Takes the role or renews it.</summary>
+    /// <summary>Acquires or renews the role lease.</summary>
     private void TakeRole()
     {
         var session = _session;
@@ -174,15 +175,13 @@ internal sealed class Writer
     }
 
     /// <summary>
-    /// Hardly ever an append does not wait for the last one. Now and then the shard goes elsewhere, with one still
-    /// under way.
+    /// Appends events, rarely while another append is pending. Sometimes releases the shard with an append in flight.
     /// </summary>
     private void Write()
     {
         if (_world.Chances.Of(0.02))
         {
-            // Until it is given back for sure, asking for it may find it still held, under the token that is about to
-            // go.
+            // Wait for the release, or a new acquire could return the token that is about to become invalid.
             _asking = true;
             Do(new ReleaseLease("shard/1", _shard!.Value), _ =>
             {
@@ -210,7 +209,7 @@ internal sealed class Writer
         });
     }
 
-    /// <summary>What this node had is no longer its own.</summary>
+    /// <summary>Drops the node's shard lease and activation.</summary>
     private void End()
     {
         _activation = 0;
@@ -225,7 +224,7 @@ internal sealed class Writer
         return new OpId(_client, open.Number);
     }
 
-    /// <summary>Under the same number until it is answered.</summary>
+    /// <summary>Sends an operation, and retries with the same id until it is answered.</summary>
     private void Send(Open open)
     {
         if (!_open.ContainsKey(open.Number))

@@ -7,28 +7,27 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Support.Raft;
 
-/// <summary>A rule of writers or machine that a test switches off, to see that the films notice.</summary>
+/// <summary>A safety rule that a test disables to verify that the simulation detects the violation.</summary>
 internal enum Forgotten
 {
     Nothing = 0,
 
-    /// <summary>An append is taken from whoever sends it, at the end of the journal.</summary>
+    /// <summary>Appends are accepted from any sender, at the end of the journal.</summary>
     Fence = 1,
 
-    /// <summary>A node believes in its lease from the moment of the answer.</summary>
+    /// <summary>A node counts its lease from the response instead of from the request.</summary>
     SendingTime = 2,
 
-    /// <summary>An operation that comes twice happens twice.</summary>
+    /// <summary>Duplicate operations are applied twice.</summary>
     Once = 3,
 
-    /// <summary>Who has the role acts until its lease is over, whatever has become of its session.</summary>
+    /// <summary>The role holder acts until its lease expires, even if its session has ended.</summary>
     RoleSession = 4,
 }
 
 /// <summary>
-/// Nodes that hold one shard one after the other, each with its own clock, and write the journal of its entity: the
-/// traffic between them and the group is late, lost and repeated. Each activation (a claim and what follows) has a
-/// number, which its events carry.
+/// Simulated nodes with drifting clocks that take turns holding one shard and writing its journal. Their messages are
+/// delayed, lost and duplicated. Each activation (a claim and its appends) has a number, which its events carry.
 /// </summary>
 internal sealed class Writers : ISimClients
 {
@@ -39,7 +38,7 @@ internal sealed class Writers : ISimClients
     private readonly List<Writer> _nodes;
     private readonly Dictionary<ulong, Action<IAnswer>> _open = [];
 
-    // what the group did, as the first member to apply it shows
+    // The group's history, as recorded by the first member to apply each entry.
     private readonly Dictionary<OpId, IAnswer> _happened = [];
     private readonly Dictionary<OpId, ulong> _claims = [];
     private readonly Dictionary<LogIndex, IEntry> _seenAs = [];
@@ -60,18 +59,18 @@ internal sealed class Writers : ISimClients
         _nodes = [.. Enumerable.Range(0, 3).Select(i => new Writer(this, world, i, forgotten))];
     }
 
-    /// <summary>Acknowledged appends.</summary>
+    /// <summary>The number of acknowledged appends.</summary>
     public int Answered => _acknowledged.Count;
 
-    /// <summary>Activations of which an event is in the journal.</summary>
+    /// <summary>The number of activations that have an event in the journal.</summary>
     public int Activations => _writing.Count;
 
-    /// <summary>Appends that were refused: their writers had lost the shard.</summary>
+    /// <summary>The number of appends that were rejected because the writer had lost the shard.</summary>
     public int Fenced { get; private set; }
 
     public ulong NextActivation { get; set; }
 
-    /// <summary>Tokens under which somebody had the role.</summary>
+    /// <summary>The fencing tokens under which a node has held the role.</summary>
     public HashSet<ulong> Roles { get; } = [];
 
     public ISimState Machine(byte[]? snapshot) => new SimKv(snapshot, Seen, Applied);
@@ -82,7 +81,7 @@ internal sealed class Writers : ISimClients
             node.Run(until);
     }
 
-    /// <summary>Sends to a member, sometimes late, sometimes twice.</summary>
+    /// <summary>Sends an entry to a member. The message may be delayed, lost or duplicated.</summary>
     public void Send(IEntry entry, Action<IAnswer> answered)
     {
         var copies = _world.Chances.Of(0.05) ? 2 : 1;
@@ -94,11 +93,11 @@ internal sealed class Writers : ISimClients
         }
     }
 
-    /// <summary>Of a message between a node and the group: now and then it outlives a lease.</summary>
+    /// <summary>Returns a random delay between a node and the group, which sometimes exceeds a lease.</summary>
     public TimeSpan Delay() =>
         _world.Chances.Of(0.05) ? _world.Chances.Between(20, 2_000) : _world.Chances.Between(0.3, 6);
 
-    /// <summary>The state of a node that may answer its clients is nobody else's.</summary>
+    /// <summary>Checks that at most one node may answer clients, and at most one acts in the role.</summary>
     public void CheckExclusive()
     {
         var believing = _nodes.Where(n => n.MayAnswer).ToList();
@@ -114,7 +113,7 @@ internal sealed class Writers : ISimClients
 
     public void Acknowledged(long number, ulong activation) => _acknowledged[number] = activation;
 
-    /// <summary>What a recovery is told must have everything that was acknowledged before.</summary>
+    /// <summary>Checks that a recovery includes every acknowledged event.</summary>
     public void Recovered(long highest)
     {
         if (_acknowledged.Count > 0 && _acknowledged.Keys.Max() > highest)
@@ -146,7 +145,7 @@ internal sealed class Writers : ISimClients
 
     public void Read(ulong tag, object value) { }
 
-    /// <summary>Whatever was acknowledged is in the journal, and the members that are through agree.</summary>
+    /// <summary>Checks that all acknowledged events are in the journal, and that caught-up members agree.</summary>
     public void Check()
     {
         var members = _world.Members.Where(m => m.Applied == _seen).Select(m => ((SimKv)m.Machine).Machine).ToList();
@@ -178,8 +177,8 @@ internal sealed class Writers : ISimClients
     }
 
     /// <summary>
-    /// The same for every member. Without fences an append is as if the writer that has the journal had sent it, at the
-    /// journal's end.
+    /// Rewrites an entry to disable a rule, identically for all members. Without fencing, an append gets the current
+    /// owner's fence and goes to the journal's end.
     /// </summary>
     private IEntry Seen(LogBatch batch, IEntry entry)
     {
@@ -202,7 +201,7 @@ internal sealed class Writers : ISimClients
         };
     }
 
-    /// <summary>Each member applies the same; who is first shows what happens.</summary>
+    /// <summary>Records and checks an entry's result when the first member applies it.</summary>
     private void Applied(LogBatch batch, IEntry entry, IAnswer answer)
     {
         if (entry is not Once once || batch.First <= _seen)

@@ -3,15 +3,15 @@ using System.Collections.Concurrent;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Counts the nodes that the gate's tests start. It reads the process table, so it also finds the nodes that scripts
-/// and `eos up` start.
+/// Counts the nodes that the smoke tests start. Scans the process table, so it also finds nodes started by scripts and
+/// <c>eos up</c>.
 /// </summary>
 internal static class GateNodes
 {
-    /// <summary>Every process that this run starts inherits this variable.</summary>
+    /// <summary>An environment variable that all processes started by this run inherit.</summary>
     private const string RunVariable = "EOS_TEST_RUN";
 
-    /// <summary>Shorter than the start of a node.</summary>
+    /// <summary>The polling interval, which is shorter than a node's startup time.</summary>
     private static readonly TimeSpan ScanInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly ConcurrentDictionary<string, bool> Found = new();
@@ -45,7 +45,7 @@ internal static class GateNodes
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return false; // the process has exited, or is another user's
+            return false; // The process has exited or belongs to another user.
         }
     }
 }

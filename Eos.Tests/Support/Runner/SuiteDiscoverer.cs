@@ -3,7 +3,7 @@ using Xunit.Sdk;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Gives each test the trait of its suite.</summary>
+/// <summary>Tags each test with its suite's trait.</summary>
 /// <param name="isStrict">Whether a test that would be skipped fails instead.</param>
 internal sealed class SuiteDiscoverer(
     IAssemblyInfo assembly,
@@ -12,7 +12,7 @@ internal sealed class SuiteDiscoverer(
     bool isStrict
 ) : XunitTestFrameworkDiscoverer(assembly, sources, diagnostics)
 {
-    /// <summary>Begins the reason of a skip that no installation can avoid, such as a missing CPU feature.</summary>
+    /// <summary>The prefix of skip reasons that installing software can't fix, such as a missing CPU feature.</summary>
     public const string Unsupported = "not supported here: ";
 
     /// <summary>Returns the test case to run in place of a discovered one.</summary>
@@ -50,7 +50,7 @@ internal sealed class SuiteDiscoverer(
                     : message
             );
 
-        // The inner bus belongs to xUnit.
+        // xUnit owns the inner bus.
         public void Dispose() { }
     }
 }

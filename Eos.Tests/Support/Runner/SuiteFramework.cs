@@ -6,7 +6,7 @@ using Xunit.Sdk;
 
 namespace Eos.Tests.Support;
 
-/// <summary>xUnit, with <see cref="SuiteDiscoverer"/> and <see cref="SuiteRunner"/>.</summary>
+/// <summary>Extends xUnit with <see cref="SuiteDiscoverer"/> and <see cref="SuiteRunner"/>.</summary>
 public sealed class SuiteFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
 {
     protected override ITestFrameworkDiscoverer CreateDiscoverer(IAssemblyInfo assembly) =>
@@ -23,7 +23,7 @@ public sealed class SuiteFramework(IMessageSink diagnostics) : XunitTestFramewor
     private sealed class Executor(AssemblyName assembly, ISourceInformationProvider sources, IMessageSink diagnostics)
         : XunitTestFrameworkExecutor(assembly, sources, diagnostics)
     {
-        // xUnit declares this method as void, and learns of the end of the run from the messages.
+        // xUnit declares this method as void, and detects the end of the run from the messages.
         protected override async void RunTestCases(
             IEnumerable<IXunitTestCase> tests,
             IMessageSink results,

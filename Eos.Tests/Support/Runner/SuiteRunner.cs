@@ -4,8 +4,8 @@ using Xunit.Sdk;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Runs the collections that start processes one at a time, fixtures included. Several clusters on a small machine
-/// would starve each other into timeouts. Other collections run beside them.
+/// Runs collections that start processes one at a time, including their fixtures, because several clusters on a small
+/// machine would time out. Other collections run in parallel.
 /// </summary>
 internal sealed class SuiteRunner(
     ITestAssembly assembly,
@@ -17,7 +17,7 @@ internal sealed class SuiteRunner(
 {
     private static readonly SemaphoreSlim ProcessLane = new(1);
 
-    /// <summary>Whether a collection that starts processes is running, so that the others wait.</summary>
+    /// <summary>Whether a collection that starts processes is running, which blocks other such collections.</summary>
     public static bool IsProcessLaneTaken => ProcessLane.CurrentCount == 0;
 
     protected override async Task<RunSummary> RunTestCollectionAsync(

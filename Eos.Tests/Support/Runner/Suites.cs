@@ -1,12 +1,12 @@
 namespace Eos.Tests.Support;
 
-/// <summary>Assigns every test to one part of the gate or to one suite, as `Eos.Tests/suites.txt` says.</summary>
+/// <summary>Assigns each test to a suite, as listed in <c>Eos.Tests/suites.txt</c>.</summary>
 internal static class Suites
 {
-    /// <summary>The tests of `./eos test`: all that the table does not assign.</summary>
+    /// <summary>The default suite for unlisted tests, which <c>./eos test</c> runs.</summary>
     public const string Quick = "quick";
 
-    /// <summary>The gate's tests with real processes.</summary>
+    /// <summary>The suite of smoke tests, which use real processes.</summary>
     public const string Smoke = "smoke";
 
     /// <summary>The trait that `dotnet test --filter` selects a suite by.</summary>
@@ -14,10 +14,10 @@ internal static class Suites
 
     private const string RootNamespace = "Eos.Tests.";
 
-    /// <summary>The table's rows. A prefix is the beginning of a test's full name, after "Eos.Tests.".</summary>
+    /// <summary>The rows of <c>suites.txt</c>. A prefix matches a test's full name after "Eos.Tests.".</summary>
     public static IReadOnlyList<(string Suite, string Prefix)> Rows { get; } = [.. Read()];
 
-    /// <summary>The row with the longest prefix that matches a test, or an empty prefix for a quick test.</summary>
+    /// <summary>Returns the row with the test's longest matching prefix, or the quick suite by default.</summary>
     public static (string Suite, string Prefix) RowOf(string testClass, string method)
     {
         var name = $"{testClass}.{method}"[RootNamespace.Length..];
@@ -26,7 +26,7 @@ internal static class Suites
             .MaxBy(row => row.Prefix.Length);
     }
 
-    /// <summary>Whether a name is in a namespace whose tests start nodes as processes.</summary>
+    /// <summary>Checks whether a name is in a namespace whose tests start node processes.</summary>
     public static bool StartsProcesses(string name) =>
         name.Contains("Eos.Tests.Processes.", StringComparison.Ordinal)
         || name.Contains("Eos.Tests.Scenarios.", StringComparison.Ordinal);

@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Three collections run at a time. That of the clusters begins: it mostly waits, so the tests beside it have a
-/// processor. Collections that start processes come last, and <see cref="SuiteRunner"/> runs them one at a time.
+/// Orders the test collections; three run at a time. The cluster collection is first, because it uses little CPU.
+/// Collections that start processes are last, and <see cref="SuiteRunner"/> runs them one at a time.
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
 {

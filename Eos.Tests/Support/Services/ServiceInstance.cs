@@ -17,8 +17,8 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Two whole nodes in this process with quick services, and data servers that look like further nodes. Each test makes
-/// a space with filesystems of its own.
+/// Two in-process nodes with short service intervals, plus data servers that appear as further nodes. Each test creates
+/// its own space and filesystems.
 /// </summary>
 public class ServiceInstance : IAsyncLifetime
 {
@@ -56,7 +56,7 @@ public class ServiceInstance : IAsyncLifetime
 
     public EosClient Client { get; private set; } = null!;
 
-    /// <summary>How often the repair walks through all files.</summary>
+    /// <summary>The interval at which the repair service checks all files.</summary>
     protected virtual string ReviewInterval => "2s";
 
     private ActorSystem System => _nodes.System(0);
@@ -100,9 +100,9 @@ public class ServiceInstance : IAsyncLifetime
         _folder.Dispose();
     }
 
-    /// <summary>A space, and a directory whose files go there.</summary>
-    /// <param name="layout">As `attr set default=` has it, or `plain`.</param>
-    /// <param name="nodes">The node of each filesystem of its first group, from 0.</param>
+    /// <summary>Creates a space and a directory that stores its files there.</summary>
+    /// <param name="layout">A value for <c>attr set default=</c>, or <c>plain</c>.</param>
+    /// <param name="nodes">The zero-based node index of each filesystem in the first group.</param>
     internal async Task<TestSpace> NewSpaceAsync(string layout, bool hasPacks, int[] nodes)
     {
         var space = new TestSpace(this, $"s{++_spaces}", hasPacks);
@@ -117,10 +117,10 @@ public class ServiceInstance : IAsyncLifetime
         return space;
     }
 
-    /// <summary>Runs a command of `eos`, whose words are parted by blanks.</summary>
+    /// <summary>Runs an <c>eos</c> command whose arguments are separated by spaces.</summary>
     internal Task<Outcome> RunAsync(string line) => _line.RunAsync(line.Split(' '));
 
-    /// <summary>The same; it must succeed.</summary>
+    /// <summary>Runs an <c>eos</c> command, asserts that it succeeds, and returns its output.</summary>
     internal async Task<string> MustAsync(string line)
     {
         var outcome = await RunAsync(line);
@@ -139,7 +139,7 @@ public class ServiceInstance : IAsyncLifetime
         return outcome.Output;
     }
 
-    /// <summary>Gives the master role to the other node.</summary>
+    /// <summary>Moves the master role to the other node.</summary>
     internal async Task MoveMasterAsync()
     {
         var isFirst =
@@ -151,7 +151,7 @@ public class ServiceInstance : IAsyncLifetime
         );
     }
 
-    /// <summary>Unregisters and stops filesystems, whatever they still have.</summary>
+    /// <summary>Unregisters and stops filesystems, even if they still hold files.</summary>
     internal async Task RemoveAsync(IReadOnlyCollection<FsId> filesystems)
     {
         var removal = filesystems.Aggregate(Revision.None, (some, fs) =>
@@ -171,13 +171,13 @@ public class ServiceInstance : IAsyncLifetime
     internal Task WriteRowAsync(string key, string value) =>
         _eos.Instance.Ask<InstanceProtocol.RowWritten>(new InstanceProtocol.WriteRows(key, value), Eventually.Timeout);
 
-    /// <summary>The index of the last committed entry of the group's log.</summary>
+    /// <summary>Returns the commit index of the Raft log.</summary>
     internal async Task<Eos.Raft.LogIndex> LastCommitAsync() =>
         (await Eventually.Is(_nodes.DescribeAsync, _ => true, "the member answers")).Log.Committed;
 
     /// <summary>
-    /// Counts the commits after that index that change the directory's files or the queue of jobs. Leases, status
-    /// rows and totals are left out, because timers write them.
+    /// Counts the commits after an index that change the directory's files or the job queue. Leases, status rows and
+    /// totals are excluded, because timers write them.
     /// </summary>
     internal async Task<int> CountJobCommitsAsync(string directory, Eos.Raft.LogIndex after)
     {
@@ -205,7 +205,7 @@ public class ServiceInstance : IAsyncLifetime
 
     internal int NodeOf(FsId fs) => _filesystems[fs].Node;
 
-    /// <param name="hasPacks">Else small files are ordinary ones, as before the upgrade.</param>
+    /// <param name="hasPacks">False to store small files individually, as older versions do.</param>
     internal async Task<FsId> AddFilesystemAsync(string space, int group, int node, string geotag, bool hasPacks)
     {
         while (_servers.Count <= node)

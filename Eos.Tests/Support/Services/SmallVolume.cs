@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Support;
 
-/// <summary>A folder that says it is a small disk of its own, and whose new files a test can hold up.</summary>
+/// <summary>A volume that reports a small capacity, and lets a test inject errors and block writers.</summary>
 internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 {
     public const ulong Capacity = 10_000_000;
@@ -16,18 +16,18 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
     public int ReadsOfPacks => _readsOfPacks;
 
-    /// <summary>Writes fail with ENOSPC, although the disk says that it has room.</summary>
+    /// <summary>Whether writes fail with ENOSPC, although the disk reports free space.</summary>
     public bool IsFull { get; set; }
 
     public bool FailsSyncs { get; set; }
 
-    /// <summary>Opens that are held up.</summary>
+    /// <summary>The number of blocked opens.</summary>
     public int Waiting => _waiting;
 
-    /// <summary>Files are opened for writing only while it is set.</summary>
+    /// <summary>Opens for writing block while this event is not set.</summary>
     public ManualResetEventSlim Writable { get; } = new(true);
 
-    /// <summary>The disk can't be measured, so its filesystem has an error.</summary>
+    /// <summary>Whether measuring the disk fails, which puts its filesystem in an error state.</summary>
     public bool IsBroken { get; set; }
 
     public override DiskSpace Measure(string root)

@@ -16,7 +16,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
 
     public List<FsId> Filesystems { get; } = [];
 
-    /// <summary>Adds filesystems to a group, and returns when they are online.</summary>
+    /// <summary>Adds filesystems to a group and waits until they are online.</summary>
     public async Task<FsId[]> AddAsync(int group, int[] nodes, string geotag = "here")
     {
         var added = new List<FsId>();
@@ -31,7 +31,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         return [.. added];
     }
 
-    /// <summary>Returns when the file has its name on all its disks. The record gets it after the bytes.</summary>
+    /// <summary>Uploads a file and waits until every copy has its final name and record on disk.</summary>
     public async Task<FileRecord> PutAsync(string file, int size = 5000)
     {
         _files[file] = HttpFiles.Bytes(_files.Count + 1, size);
@@ -41,7 +41,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         return record;
     }
 
-    /// <summary>Changes the file in place.</summary>
+    /// <summary>Appends to the file with an in-place update.</summary>
     public async Task AppendAsync(string file)
     {
         byte[] line = [1, 2, 3];
@@ -58,7 +58,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         return files;
     }
 
-    /// <summary>Many at a time, and without a look at the disks.</summary>
+    /// <summary>Uploads files in parallel, without checking the disks.</summary>
     public Task FillAsync(int count)
     {
         for (var i = 0; i < count; i++)
@@ -79,7 +79,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
 
     public Task<FileRecord[]> RecordsAsync() => Task.WhenAll(_files.Keys.Select(RecordAsync));
 
-    /// <summary>Changes one byte of a copy, unknown to its server.</summary>
+    /// <summary>Corrupts one byte of a copy directly on disk.</summary>
     public void Damage(FsId fs, FileRecord file, int at = 100)
     {
         var bytes = File.ReadAllBytes(OnDisk(fs, file));
@@ -88,7 +88,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
     }
 
     /// <summary>
-    /// Returns when every file has all its copies and none on these filesystems, and checks their bytes.
+    /// Waits until every file has all its copies and none is on the given filesystems, then verifies the data.
     /// </summary>
     public async Task WholeAsync(params FsId[] without)
     {
@@ -135,7 +135,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         }
     }
 
-    /// <summary>Leaves nothing that is unhealthy to the next test.</summary>
+    /// <summary>Removes the directory and filesystems, so that nothing unhealthy is left for the next test.</summary>
     public async Task ClearAsync()
     {
         await eos.MustAsync($"rm -r --no-confirmation {Directory}");

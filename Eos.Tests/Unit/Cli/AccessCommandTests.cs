@@ -2,7 +2,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>`acl`, `chmod`, `chown`: what they ask and what they print.</summary>
+/// <summary>Tests the requests and output of <c>acl</c>, <c>chmod</c> and <c>chown</c>.</summary>
 public sealed class AccessCommandTests
 {
     private readonly FakeGateway _gateway = new FakeGateway().File("/eos/dev/f", 1).File("/eos/dev/both", 1);

@@ -2,7 +2,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>`attr ls|get|set|rm`: what they ask and what they print.</summary>
+/// <summary>Tests the requests and output of <c>attr ls|get|set|rm</c>.</summary>
 public sealed class AttrCommandTests
 {
     private readonly FakeGateway _gateway = new FakeGateway().File("/eos/dev/f", 1);

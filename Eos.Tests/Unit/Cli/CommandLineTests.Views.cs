@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>What is printed of files, filesystems, nodes, groups and spaces.</summary>
+/// <summary>Tests the output for files, filesystems, nodes, groups and spaces.</summary>
 public partial class CommandLineTests
 {
     [Fact]

@@ -175,7 +175,7 @@ public partial class CommandLineTests
         Assert.Contains($"ALL      Compactification                 {compaction}\n", run.Output);
     }
 
-    /// <summary>Every label of EOS's `ns`.</summary>
+    /// <summary>All labels in the output of EOS's <c>ns</c> command.</summary>
     private static readonly string[] SummaryLabels =
     [
         "Files",

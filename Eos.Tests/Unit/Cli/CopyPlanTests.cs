@@ -164,7 +164,7 @@ public sealed class CopyPlanTests : IDisposable
         Assert.Equal(0.1, clock.Waited[^1].TotalSeconds, 2);
     }
 
-    /// <summary>A clock that stands still and whose timers are due at once.</summary>
+    /// <summary>A manual clock whose timers fire immediately.</summary>
     private sealed class InstantTimers : TimeProvider
     {
         public List<TimeSpan> Waited { get; } = [];

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>The files and the output of `eos demo`.</summary>
+/// <summary>Tests the files and output of <c>eos demo</c>.</summary>
 public sealed class DemoPartsTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>`ln`, `touch` and `file symlink|touch|tag`: what they ask and what they print.</summary>
+/// <summary>Tests the requests and output of <c>ln</c>, <c>touch</c> and <c>file symlink|touch|tag</c>.</summary>
 public sealed class EntryCommandTests
 {
     private readonly FakeGateway _gateway = new();

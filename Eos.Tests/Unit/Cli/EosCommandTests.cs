@@ -1,6 +1,6 @@
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>Whoever knows EOS types its commands: each is there, or says that it is not there yet.</summary>
+/// <summary>Tests that every command of CERN's EOS is either implemented or reported as unsupported.</summary>
 public sealed class EosCommandTests
 {
     private const string OfEos =

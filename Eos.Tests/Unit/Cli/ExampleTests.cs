@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>What the documentation shows can be typed.</summary>
+/// <summary>Tests that the commands in the documentation are valid.</summary>
 public sealed partial class ExampleTests
 {
     private static readonly string[] NotOfTheClient =
@@ -90,7 +90,7 @@ public sealed partial class ExampleTests
         Assert.Empty(wrong);
     }
 
-    /// <summary>The forms of which docs/reference/cli.md tells.</summary>
+    /// <summary>Covers the forms that <c>docs/reference/cli.md</c> describes.</summary>
     [Theory]
     [InlineData("vid set membership 4713 -uids 4714,4715")]
     [InlineData("vid set membership 4713 -gids 4714")]
@@ -112,7 +112,7 @@ public sealed partial class ExampleTests
     }
 
     /// <summary>
-    /// Help of a sub-command also shows the arguments of the command above, as if they had to stand between the two.
+    /// A subcommand's help would show its parent's arguments, as if they were required between the two.
     /// </summary>
     [Fact]
     public void No_command_that_has_others_below_shows_arguments_of_its_own() =>
@@ -125,7 +125,7 @@ public sealed partial class ExampleTests
     private static IEnumerable<Command> CommandsBelow(Command command) =>
         command.Subcommands.SelectMany(CommandsBelow).Append(command);
 
-    /// <summary>What does not exist of `noun verb --option`; words in capitals stand for something else.</summary>
+    /// <summary>Returns the unknown parts of <c>noun verb --option</c>. Uppercase words are placeholders.</summary>
     private IEnumerable<string> ProblemsOf(string noun, string[] args)
     {
         if (Find(_commands.Root, noun) is not { } command)
@@ -150,7 +150,7 @@ public sealed partial class ExampleTests
 
     private static bool IsProblem(string line) => !line.EndsWith(": ", StringComparison.Ordinal);
 
-    /// <summary>`eos mv &lt;old&gt; &lt;new&gt;` as `eos mv 1 1`.</summary>
+    /// <summary>Fills in placeholders: <c>eos mv &lt;old&gt; &lt;new&gt;</c> becomes <c>eos mv 1 1</c>.</summary>
     private static string WithArguments(string usage) =>
         Arguments()
             .Replace(Options().Replace(usage, ""), argument =>

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>What it says of files and filesystems.</summary>
+/// <summary>Builds the responses about files and filesystems.</summary>
 internal sealed partial class FakeGateway
 {
     private IEnumerable<TreeRow> Rows(Find find) =>

@@ -7,9 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>
-/// A gateway in memory, enough to see what the command line asks and how it prints the answers. Files have no bytes.
-/// </summary>
+/// <summary>An in-memory gateway for testing the CLI's requests and output. Files have no contents.</summary>
 internal sealed partial class FakeGateway : IGatewayLink
 {
     public static readonly Instant Then = new(1_700_000_000_123_456_789);
@@ -30,15 +28,15 @@ internal sealed partial class FakeGateway : IGatewayLink
     public TransferSettings Transfer { get; } =
         TransferSettings.From(new Settings(Settings.Reference, "eos.client.transfer"));
 
-    /// <summary>Every request in the order of asking.</summary>
+    /// <summary>All received requests, in order.</summary>
     public List<IRequest> Asked { get; } = [];
 
-    /// <summary>What `ns compact status` answers.</summary>
+    /// <summary>The response to <c>ns compact status</c>.</summary>
     public string Compaction { get; set; } = "status=off waitstart=0 interval=0 ratio=1.0:1";
 
     public int PageSize { get; init; } = 3;
 
-    /// <summary>What is said of changes of attributes.</summary>
+    /// <summary>The warning that is returned for attribute changes.</summary>
     public string Warning { get; init; } = "";
 
     public FakeGateway Directory(string path) => Put(path, EntryKind.Directory, 0);
@@ -52,7 +50,7 @@ internal sealed partial class FakeGateway : IGatewayLink
         await Task.CompletedTask;
         List<IReply> replies;
         lock (_tree)
-            replies = [.. Replies(request)]; // commands may ask several things at once
+            replies = [.. Replies(request)]; // Commands may send concurrent requests.
         foreach (var reply in replies)
             yield return reply;
     }
@@ -272,7 +270,7 @@ internal sealed partial class FakeGateway : IGatewayLink
         }
     }
 
-    /// <summary>What each find reports beside its rows.</summary>
+    /// <summary>An error that every <c>find</c> reports along with its rows.</summary>
     public TreeFault? Fault { get; init; }
 
     private Entry? Find(string path) => _tree.GetValueOrDefault(path.Length > 1 ? path.TrimEnd('/') : path);

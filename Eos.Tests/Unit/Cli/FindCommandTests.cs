@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>`find`: what it asks for and what it prints.</summary>
+/// <summary>Tests the requests and output of <c>find</c>.</summary>
 public class FindCommandTests
 {
     private static readonly FakeGateway Gateway = new FakeGateway()

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>A line break in a user's text does not begin a line of output.</summary>
+/// <summary>Tests that a newline in user input can't start a new line of output.</summary>
 public sealed class ForgedLineTests
 {
     private const string Text = "x\nFORGED";

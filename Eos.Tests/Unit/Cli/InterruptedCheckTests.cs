@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>`ns check` after one whose client or connection has ended, over a namespace in memory.</summary>
+/// <summary>Tests resuming <c>ns check</c> after its client or connection was lost.</summary>
 public sealed class InterruptedCheckTests : IGatewayLink
 {
     private readonly NamespaceInMemory _eos = new();
@@ -17,10 +17,10 @@ public sealed class InterruptedCheckTests : IGatewayLink
     private readonly List<string> _begunAfter = [];
     private int _checks;
 
-    /// <summary>The connection breaks after the first part of which this is true.</summary>
+    /// <summary>The connection breaks after the first partial response that matches this predicate.</summary>
     private Func<TreePart, bool>? _breaksAt;
 
-    /// <summary>Happens once, when a check has stored a position with some files.</summary>
+    /// <summary>A callback that runs once, after a check has processed some files and saved its position.</summary>
     private Func<Task>? _meanwhile;
 
     public InterruptedCheckTests()
@@ -160,7 +160,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
             _begunAfter.Add(after);
         foreach (var part in _eos.Parts.ToList())
         {
-            if (_checks == 1) // the first one would seem silent beside a second
+            if (_checks == 1) // A second check must not make the first one seem stalled.
                 _clock.Advance(CheckProgress.StoreEvery);
             yield return part;
             if (HasFiles(part) && Interlocked.Exchange(ref _meanwhile, null) is { } meanwhile)

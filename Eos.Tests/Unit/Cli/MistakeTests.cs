@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Unit.Cli;
 
 /// <summary>
-/// What users get wrong, with the real command line and the real rules: the exit code is EOS's errno, and the text says
-/// what was wrong with what.
+/// Tests user errors with the real CLI and namespace rules. The exit code must be EOS's errno, and the message must
+/// name the problem and the offending value.
 /// </summary>
 public class MistakeTests
 {
@@ -36,7 +36,7 @@ public class MistakeTests
         _eos.Must(h => new MakeLink(h, "/eos/dev/l2", "/eos/dev/l1", false));
     }
 
-    // paths
+    // Invalid paths.
     [Theory]
     [InlineData("ls /eos/dev/none", 2, "/eos/dev/none: no such file or directory")]
     [InlineData("ls /eos/dev/f/below", 20, "/eos/dev/f: 'f' is not a directory")]
@@ -85,7 +85,7 @@ public class MistakeTests
     [InlineData("fileinfo fid:12345", 2, "fid:12345")]
     public Task A_path_that_is_not_what_it_should_be(string line, int code, string text) => Fails(line, code, text);
 
-    // too long, or no text
+    // Overlong or malformed names.
     [Theory]
     [InlineData(
         "mkdir",
@@ -121,7 +121,7 @@ public class MistakeTests
         Assert.Equal(0, await RunAsync(["touch", "/eos/dev/" + new string('ü', 127)]));
     }
 
-    // rights
+    // Missing permissions.
     [Theory]
     [InlineData("mkdir /eos/dev/d/x", 1, "/eos/dev/d/x: no write permission in the directory")]
     [InlineData("touch /eos/dev/d/y", 1, "/eos/dev/d/y: no write permission")]
@@ -140,7 +140,7 @@ public class MistakeTests
     [InlineData("motd /dev/null", 1, "motd set: you don't have the required privileges")]
     public Task A_user_who_may_not(string line, int code, string text) => Fails("-r 4001 4001 " + line, code, text);
 
-    // words and values
+    // Invalid commands, options and values.
     [Theory]
     [InlineData("nonsense /eos/dev", 22, "there is no command 'nonsense'; 'eos help' lists them")]
     [InlineData("ls --nonsense /eos/dev", 22, "ls has no option --nonsense")]

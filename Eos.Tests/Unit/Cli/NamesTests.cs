@@ -2,7 +2,7 @@ using Eos.Cli;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>Names of users and groups: of the files, and behind them of the C library.</summary>
+/// <summary>Tests user and group lookup in the passwd and group files, with the C library as a fallback.</summary>
 public sealed class NamesTests
 {
     [Fact]

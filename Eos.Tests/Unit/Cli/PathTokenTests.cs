@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>Tokens that stand in paths.</summary>
+/// <summary>Tests tokens that are embedded in path arguments.</summary>
 public sealed class PathTokenTests
 {
     private static readonly string Token = SignedToken.Sign(

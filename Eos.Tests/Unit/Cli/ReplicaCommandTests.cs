@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>`file adjustreplica|verify|check|drop`: what they ask and what they print.</summary>
+/// <summary>Tests the requests and output of <c>file adjustreplica|verify|check|drop</c>.</summary>
 public sealed class ReplicaCommandTests
 {
     private readonly FakeGateway _gateway = new FakeGateway().File("/eos/dev/f", 1);

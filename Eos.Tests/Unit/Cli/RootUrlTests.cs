@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>A command acts on the instance that its URL names, or on none.</summary>
+/// <summary>Tests that a command with a <c>root://</c> URL never acts on a different instance.</summary>
 public sealed class RootUrlTests
 {
     private readonly Run _run = new(new FakeGateway().Directory("/eos/dev/d").File("/eos/dev/d/f", 3));

@@ -4,7 +4,7 @@ using Eos.Client;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>Runs command lines in one session against a <see cref="FakeGateway"/>, with streams in memory.</summary>
+/// <summary>Runs command lines against a <see cref="FakeGateway"/> with in-memory streams.</summary>
 internal sealed class Run(FakeGateway gateway, string input = "")
 {
     private readonly StringWriter _output = new() { NewLine = "\n" };
@@ -13,7 +13,7 @@ internal sealed class Run(FakeGateway gateway, string input = "")
     public string Output => _output.ToString();
     public string Error => _error.ToString();
 
-    /// <summary>The exit code; output and errors are those of this line alone.</summary>
+    /// <summary>Runs a command line and returns its exit code. Clears the previous output and errors first.</summary>
     public async Task<int> Line(params string[] args)
     {
         _output.GetStringBuilder().Clear();

@@ -5,7 +5,7 @@ using MakeDirectory = Eos.Gateway.GatewayProtocol.MakeDirectory;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>The shell's own words, files of commands, and what stands for all commands alike.</summary>
+/// <summary>Tests shell built-ins, script files, and options common to all commands.</summary>
 public sealed class ShellBuiltinTests : IDisposable
 {
     private readonly FakeGateway _gateway = new FakeGateway().Directory("/eos/dev/a").File("/eos/dev/f", 5);

@@ -19,7 +19,7 @@ public sealed class SteadyStreamTests : IDisposable
         using var read = new MemoryStream();
         await source.CopyToAsync(read);
         Assert.Equal("12345"u8.ToArray(), read.ToArray());
-        source.Position = 0; // a second try at another server
+        source.Position = 0; // Simulates a retry on another server.
         Assert.Equal(5, await source.ReadAsync(new byte[100]));
     }
 

@@ -2,7 +2,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>Commands with -r: they ask for the whole tree at once.</summary>
+/// <summary>Tests recursive commands, which send one request for the whole tree.</summary>
 public class TreeCommandTests
 {
     private readonly FakeGateway _gateway = new FakeGateway().Directory("/eos/dev/d").File("/eos/dev/d/f", 12);
@@ -48,7 +48,7 @@ public class TreeCommandTests
         Assert.Equal(0u, _gateway.Asked.OfType<Find>().Last().Query.MaxDepth ?? 0);
     }
 
-    [Fact] // scenarios 19, 21, 22
+    [Fact] // Covers scenarios 19, 21 and 22.
     public async Task Ls_has_the_options_of_EOS()
     {
         _gateway

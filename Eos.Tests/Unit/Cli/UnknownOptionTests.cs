@@ -5,7 +5,7 @@ using Eos.Gateway;
 
 namespace Eos.Tests.Unit.Cli;
 
-/// <summary>An option that a command does not have is named, whatever stands behind it, and nothing is asked.</summary>
+/// <summary>Tests that an unknown option in any position is named in the error, and nothing is sent.</summary>
 public sealed class UnknownOptionTests
 {
     public static TheoryData<string> Verbs()

@@ -5,7 +5,7 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>A filesystem skips its sweep only if its last run has left nothing for one.</summary>
+/// <summary>Tests that a filesystem skips its startup sweep only if the last run left nothing to clean up.</summary>
 public sealed class CleanStopTests : IDisposable
 {
     private const int Small = 10,
@@ -58,9 +58,9 @@ public sealed class CleanStopTests : IDisposable
         using var upload = Write(size, completes);
 
         Assert.Null(StopAndStart());
-        Assert.Null(StopAndStart()); // nothing was surveyed
+        Assert.Null(StopAndStart()); // The disk has not been scanned yet.
         Assert.Single(Disk.Survey());
-        Assert.Null(StopAndStart()); // nothing was settled
+        Assert.Null(StopAndStart()); // The leftover is still unresolved.
         Assert.Single(Disk.Survey());
         Disk.Discard(One, Open);
         Assert.Equal(1ul, StopAndStart());

@@ -6,7 +6,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>A discard that a slow disk has not done yet meets new bytes of the same file and open.</summary>
+/// <summary>Tests new writes for a file and open whose discard is still pending on a slow disk.</summary>
 public sealed class DiscardRulesTests
 {
     private static readonly Capability Copy = FilesystemCase.Capability(5, CapabilityOperation.Restore);

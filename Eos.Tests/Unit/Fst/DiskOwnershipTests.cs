@@ -8,7 +8,7 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>Which store a disk serves, which filesystem it is, and what a write may replace on it.</summary>
+/// <summary>Tests which metadata store and filesystem id a disk belongs to, and what a write may overwrite.</summary>
 public sealed class DiskOwnershipTests : IDisposable
 {
     private static readonly FstProtocol.FsIdentity Identity = new(new FsId(3), "uuid-3", "host", 1, "", "", "", "");
@@ -53,7 +53,7 @@ public sealed class DiskOwnershipTests : IDisposable
 
         foreach (var other in (string?[])[StoreId.CreateNew(), StoreId.CreateUpgraded(), null])
             Assert.Equal(Errno.NoDevice, (await AttachAsync(new Store { Id = other }))?.Why);
-        Assert.Null(await AttachAsync(new Store { Id = _store.Id })); // restored from before the disk came
+        Assert.Null(await AttachAsync(new Store { Id = _store.Id })); // Restored from before the disk was added.
     }
 
     [Fact]
@@ -79,12 +79,12 @@ public sealed class DiskOwnershipTests : IDisposable
 
     [Theory]
     [InlineData("", "1 101", "1=1 101=101")]
-    [InlineData("2=2", "1", "2=2")] // the node was renamed
-    [InlineData("1=101 101=1", "1 101", "1=101 101=1")] // two disks have changed places
+    [InlineData("2=2", "1", "2=2")] // The node was renamed.
+    [InlineData("1=101 101=1", "1 101", "1=101 101=1")] // Two disks were swapped.
     [InlineData("9=1", "1", "1=9")]
     [InlineData("1=1 101=101", "1", "1=1")]
     [InlineData("1.old=1", "1", "1=1")]
-    [InlineData("1=2", "1", "1=1")] // it is refused there: its node may serve it too
+    [InlineData("1=2", "1", "1=1")] // Rejected on attach: filesystem 2 may run elsewhere.
     public void The_id_of_a_filesystem_comes_from_its_label(
         string foldersAndLabels,
         string wanted,
@@ -123,7 +123,7 @@ public sealed class DiskOwnershipTests : IDisposable
         Assert.False(OverwriteGuard.MayReplace(existing, upload));
         Assert.False(OverwriteGuard.MayReplace(existing with { Generation = 1 }, copy));
         Assert.False(OverwriteGuard.MayReplace(existing with { Size = 11 }, copy));
-        Assert.True(OverwriteGuard.MayReplace(existing, copy)); // from before a conversion
+        Assert.True(OverwriteGuard.MayReplace(existing, copy)); // A copy from before a conversion.
         Assert.True(OverwriteGuard.MayReplace(existing with { Size = 11 }, copy with { Generation = 1 }));
         Assert.True(OverwriteGuard.MayReplace(existing with { Size = 11, Open = copy.Open }, copy));
     }

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>One pack can't be removed.</summary>
+/// <summary>A volume on which removing the given pack fails.</summary>
 internal sealed class Unremovable(string pack) : ForwardingVolume(LocalVolume.Instance)
 {
     public bool IsHealed { get; set; }
@@ -17,7 +17,7 @@ internal sealed class Unremovable(string pack) : ForwardingVolume(LocalVolume.In
     }
 }
 
-/// <summary>The page with that byte of each pack can't be read.</summary>
+/// <summary>A volume on which the 4 KiB page at the given offset is unreadable in every file.</summary>
 internal sealed class BadSector(long bad) : ForwardingVolume(LocalVolume.Instance)
 {
     public override IVolumeFile Open(

@@ -42,7 +42,7 @@ public class FilesystemRulesTests
     public void A_filesystem_sweeps_once_in_a_run()
     {
         var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1"), new MasterObeyed(7)]);
-        Assert.Empty(c.Take(new FstProtocol.OrderSweep(new FsId(1), 9))); // it has not started yet
+        Assert.Empty(c.Take(new FstProtocol.OrderSweep(new FsId(1), 9))); // Not attached yet.
         c.Take(new Attached(default, null));
         Assert.Contains(c.Take(new FstProtocol.OrderSweep(new FsId(1), 8)), e => e is FilesystemEffect.Sweep);
         Assert.Equal(new MasterObeyed(8), Assert.Single(c.Stored));
@@ -104,7 +104,7 @@ public class FilesystemRulesTests
         Assert.True(c.State.Booted);
     }
 
-    /// <summary>Clients that were sent to it are served; the views send nobody else.</summary>
+    /// <summary>Clients that were already redirected are served, and no new ones are redirected.</summary>
     [Fact]
     public void A_filesystem_whose_node_is_being_stopped_reports_that_it_is_down_and_serves_on()
     {
@@ -215,7 +215,7 @@ public class FilesystemRulesTests
         Assert.Equal(
             capability.Open,
             Assert.IsType<FstProtocol.AbandonOpen>(Assert.IsType<FilesystemEffect.ToDirectory>(effects[2]).Message).Open
-        ); // which keeps no room for it
+        ); // Releases the open's reserved space.
         Assert.Empty(c.State.Transfers);
     }
 

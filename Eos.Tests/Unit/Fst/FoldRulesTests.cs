@@ -22,7 +22,7 @@ public class FoldRulesTests
         {
             c.Now += TimeSpan.FromHours(1);
             Assert.Equal(update.Open, c.Only<FilesystemEffect.Keep>(new RetryTick()).Open);
-            Assert.Empty(c.Take(new RetryTick())); // it runs
+            Assert.Empty(c.Take(new RetryTick())); // The retry is still running.
             c.Take(outcome);
             Assert.True(c.State.Booted);
         }

@@ -322,7 +322,7 @@ public sealed class FolderDiskTests : IDisposable
                     .Range(1, 4 * Fit)
                     .Select(i => Task.Run(() => Upload(disks[i % 2], new FileId((ulong)i), (ulong)announced)))
             );
-            // those that grow together may refuse each other
+            // Uploads of unknown size that grow concurrently may make each other fail.
             Assert.InRange(uploads.Count(upload => upload is not null), announced > 0 ? Fit : 1, Fit);
             Assert.True(disks[0].Space().Free >= Headroom);
             foreach (var upload in uploads)

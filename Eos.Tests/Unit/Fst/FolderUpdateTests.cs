@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>Changing replicas in place, against the same changes of an array.</summary>
+/// <summary>Tests in-place replica updates, with a byte array as the reference model.</summary>
 public sealed class FolderUpdateTests : IDisposable
 {
     private const int Block = BlockTable.UsualBlockSize;
@@ -41,7 +41,7 @@ public sealed class FolderUpdateTests : IDisposable
                 update.Complete(record with { Size = (ulong)updated.Length, Checksum = sum });
             }
 
-            // nobody has accepted it yet: both can be read, the older one too by those who have it open
+            // Before the commit, both generations are readable.
             Assert.Equal(_bytes, Stored(_generation - 1));
             Assert.Equal(updated, Stored(_generation));
             _disk.Keep(File, OpenOf(_generation));
@@ -63,7 +63,7 @@ public sealed class FolderUpdateTests : IDisposable
             update.SetLength((3 * Block) + 7);
         });
 
-        // some blocks are there already, and the length is not
+        // Simulate a crash after some blocks were merged, but before the length was changed.
         using (var stored = System.IO.File.OpenHandle(_disk.PathOf(File), FileMode.Open, FileAccess.Write))
             RandomAccess.Write(stored, updated.AsSpan(0, Block), 0);
         Assert.Equal(updated, Stored(_generation));
@@ -194,7 +194,7 @@ public sealed class FolderUpdateTests : IDisposable
         _disk.Keep(File, OpenOf(1));
         var buffer = new byte[Block];
         Assert.Equal(Errno.Stale, Assert.Throws<DiskFault>(() => old.Read(buffer, 0)).Why);
-        Assert.Equal(Block, old.Read(buffer, Block)); // what did not change is still right
+        Assert.Equal(Block, old.Read(buffer, Block)); // Unchanged blocks are still readable.
 
         using var newer = _disk.OpenNewer(File, 0)!;
         Assert.Equal(updated, ReadAll(newer.Length, newer.Read));

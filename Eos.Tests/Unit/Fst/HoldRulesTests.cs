@@ -10,7 +10,7 @@ public class HoldRulesTests
 {
     private static readonly TimeSpan Long = FilesystemCase.Settings.SettleTimeout;
 
-    /// <summary>An upload whose head is filesystem 2 and that waits here, on filesystem 1.</summary>
+    /// <summary>Creates an upload that waits on filesystem 1 for the decision of its head, filesystem 2.</summary>
     private static (FilesystemCase Case, Capability Capability) Held()
     {
         var c = FilesystemCase.Booted();
@@ -94,7 +94,7 @@ public class HoldRulesTests
             c.Only<FilesystemEffect.ToDirectory>(Answer(asked, FstProtocol.Ownership.Wait)).Message
         );
         Assert.Equal(capability.Open, abandon.Open);
-        // the answer to a question of before is ignored
+        // A response to an earlier query is ignored.
         Assert.Empty(c.Take(Answer(asked, FstProtocol.Ownership.Drop)));
         Assert.IsType<FilesystemEffect.Discard>(Assert.Single(c.Take(new Located(NotKnown(c), null, IsKnown: true))));
     }
@@ -125,9 +125,7 @@ public class HoldRulesTests
         return c.Take(new RetryTick()) is [FilesystemEffect.ToDirectory { Message: FstProtocol.WhoOwns }];
     }
 
-    /// <summary>
-    /// It was stored, and renamed into another directory so long ago that the first one has forgotten it.
-    /// </summary>
+    /// <summary>The file was committed and moved so long ago that its first directory has no record of it.</summary>
     [Fact]
     public void Held_bytes_of_a_file_that_was_renamed_away_are_kept()
     {
@@ -136,7 +134,7 @@ public class HoldRulesTests
             c.Only<FilesystemEffect.ToDirectory>(new Located(NotKnown(c), new DirectoryId(77), IsKnown: true)).Message
         );
         Assert.Equal((new DirectoryId(77), capability.File), (asked.Directory, asked.Replicas[0].File));
-        var again = Asked(c); // not answered: the same one again
+        var again = Asked(c); // No response, so the same directory is queried again.
         Assert.Equal(new DirectoryId(77), again.Directory);
         Assert.IsType<FilesystemEffect.Keep>(Assert.Single(c.Take(Answer(again, FstProtocol.Ownership.Keep))));
     }
@@ -152,7 +150,7 @@ public class HoldRulesTests
         Assert.Single(c.State.Transfers);
     }
 
-    /// <summary>The head died after its commit, and a drain has moved the replica before the hold ended.</summary>
+    /// <summary>The head crashed after its commit, and a drain moved the replica before the hold ended.</summary>
     [Fact]
     public void The_hold_of_a_file_that_has_left_the_filesystem_ends()
     {
@@ -164,12 +162,12 @@ public class HoldRulesTests
         Assert.Equal(0ul, c.State.Replicas);
     }
 
-    /// <summary>The directory does not know the file: the number of the question that the index is to answer.</summary>
+    /// <summary>Replies that the directory lacks the file, and returns the id of the resulting index query.</summary>
     private static OpId NotKnown(FilesystemCase c) =>
         c.Only<FilesystemEffect.Locate>(Answer(Asked(c), FstProtocol.Ownership.Unknown)).Asked;
 
     /// <summary>
-    /// The answer to the first try was lost, and the file renamed away for so long that the directory has forgotten it.
+    /// The first response was lost. The file may have moved so long ago that the directory has no record of it.
     /// </summary>
     [Theory]
     [InlineData(true)]

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>A crash has left a complete copy beside the kept bytes of a file.</summary>
+/// <summary>Tests a complete copy that a crash has left next to a file's committed replica.</summary>
 public sealed class LeftoverCopyTests : IDisposable
 {
     private static readonly OpenId Kept = new(new OpId(default, 1));

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>A damaged index of packs never says that a file is missing, and is rebuilt.</summary>
+/// <summary>Tests that a corrupt pack index never reports a file as missing, and is rebuilt.</summary>
 public sealed class PackIndexDamageTests : IDisposable
 {
     private readonly PackBench _bench = new() { Limits = new PackLimits(8 << 20) };

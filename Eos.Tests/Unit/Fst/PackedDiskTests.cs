@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>Packs in a real folder, with the real index.</summary>
+/// <summary>Tests packs in a real folder with the real index.</summary>
 public sealed class PackedDiskTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -113,7 +113,7 @@ public sealed class PackedDiskTests : IDisposable
         Settle();
         await File.WriteAllBytesAsync(Index, new byte[9000]);
 
-        Assert.Equal(Errno.TryAgain, Assert.Throws<DiskFault>(() => Read(2)).Why); // it is not said to be missing
+        Assert.Equal(Errno.TryAgain, Assert.Throws<DiskFault>(() => Read(2)).Why); // Must not be ENOENT.
         Assert.Equal(Errno.TryAgain, (await Assert.ThrowsAsync<DiskFault>(() => StoreAsync(101, 5))).Why);
         Assert.Equal(Errno.InputOutput, Assert.Throws<DiskFault>(Disk.CheckLabel).Why);
         Disk.Attach(new FsId(1), "uuid", labelled: true);
@@ -144,7 +144,7 @@ public sealed class PackedDiskTests : IDisposable
 
         bool TendFails()
         {
-            Read(1); // a disk at rest has no turns
+            Read(1); // An idle disk skips maintenance.
             return Record.Exception(Disk.Tend) is DiskFault;
         }
     }
@@ -294,7 +294,7 @@ public sealed class PackedDiskTests : IDisposable
         }
         catch (IOException)
         {
-            return null; // another test has closed it
+            return null; // Another test has closed the descriptor.
         }
     }
 

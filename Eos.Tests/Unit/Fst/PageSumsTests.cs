@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>Small reads of large files are checked page by page, and never less surely than by blocks.</summary>
+/// <summary>Tests that small reads of large files are verified per page, at least as reliably as per block.</summary>
 public sealed class PageSumsTests : IDisposable
 {
     private const int Place = (5 * BlockTable.UsualBlockSize) + 10_000;

@@ -32,7 +32,7 @@ public sealed class PortProbeTests : IDisposable
         await breaking;
     }
 
-    /// <summary>A process that stands still accepts connections: that says nothing of its death.</summary>
+    /// <summary>A paused process still accepts connections, so a timeout does not prove that it has exited.</summary>
     [Fact]
     public async Task A_port_that_is_silent_does_not_refuse()
     {
@@ -70,7 +70,7 @@ public sealed class PortProbeTests : IDisposable
         }
         catch (SocketException)
         {
-            // it was stopped
+            // The listener was stopped.
         }
     }
 }

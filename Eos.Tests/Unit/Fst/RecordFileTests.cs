@@ -5,10 +5,10 @@ using Eos.Wire;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>The formats of a replica's record.</summary>
+/// <summary>Tests the on-disk formats of a replica record.</summary>
 public sealed class RecordFileTests : IDisposable
 {
-    /// <summary><see cref="Small"/> and <see cref="Sparse"/> as they lie on disks.</summary>
+    /// <summary>The on-disk encodings of <see cref="Small"/> (format 1) and <see cref="Sparse"/> (format 2).</summary>
     private const string Format1 =
         "CAUQERoUChAAAAAAAAAAAAAAAAAAAAAAEAEg4KcSKgwIAhIIMDI0ZDAxMjcwkoJAOAJA6QdK"
         + "GgiAgBASCAEAAAACAAAAGAQiCAMAAAAEAAAAfUEc7mg=";

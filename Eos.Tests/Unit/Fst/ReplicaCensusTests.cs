@@ -5,7 +5,7 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>A disk counts the replicas that it has, whatever happens while it counts.</summary>
+/// <summary>Tests that a disk's replica count stays correct while replicas change during counting.</summary>
 public sealed class ReplicaCensusTests : IDisposable
 {
     private const int ItemBytes = 100;
@@ -54,7 +54,7 @@ public sealed class ReplicaCensusTests : IDisposable
                     Delete(file);
                     break;
                 case 8 when Disk.FindRecord(file) is { } record:
-                    Disk.Rewrite(record); // an item becomes an ordinary file
+                    Disk.Rewrite(record); // Turns a pack item into an ordinary file.
                     break;
                 default:
                     Disk.Tend();
@@ -107,7 +107,7 @@ public sealed class ReplicaCensusTests : IDisposable
         return disk;
     }
 
-    /// <summary>After the count that is under way, and the one that may be due.</summary>
+    /// <summary>Returns the count after the current counting pass and a possible next one have finished.</summary>
     private ulong? Count()
     {
         for (var step = 0; step < 12; step++)

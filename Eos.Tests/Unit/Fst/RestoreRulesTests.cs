@@ -70,7 +70,7 @@ public class RestoreRulesTests
         Assert.Equal(message, c.Only<FilesystemEffect.ToDirectory>(new RetryTick()).Message);
         c.Only<FilesystemEffect.Keep>(new FstProtocol.Committed(message.Op, message.Replica.File));
         c.Take(new Kept(transfer, null));
-        Assert.Equal(0ul, c.State.Replicas); // it was counted before it was lost
+        Assert.Equal(0ul, c.State.Replicas); // It was already counted before it was lost.
 
         var elsewhere = Wanted(6) with { Places = [new ReplicaPlace(new FsId(2), "n2", 1)] };
         transfer = c.Begin(elsewhere);

@@ -6,7 +6,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>An order to delete an earlier replica meets a new one of the same file.</summary>
+/// <summary>Tests races between the deletion of an old replica and a new replica of the same file.</summary>
 public sealed class ReturnRulesTests
 {
     private static readonly Capability Restoration = FilesystemCase.Capability(5, CapabilityOperation.Restore);

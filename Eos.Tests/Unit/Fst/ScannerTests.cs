@@ -11,7 +11,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>What a scan of real packs finds, and what it takes for that. The test is the namespace.</summary>
+/// <summary>Tests the findings and the cost of scanning real packs. The test class acts as the namespace.</summary>
 public sealed class ScannerTests : IScanNames, IDisposable
 {
     private const int Files = 2048;
@@ -28,7 +28,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     private readonly PackedDisk _disk;
     private int _messages;
 
-    /// <summary>One file is uploaded before each of so many listings.</summary>
+    /// <summary>The number of further listings before each of which a new file is uploaded.</summary>
     private int _uploadsLeft;
 
     public ScannerTests()
@@ -54,7 +54,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
         await ScanAsync();
 
         Assert.Empty(_found);
-        // file by file it takes two reads for each, and a message for 16
+        // Scanning file by file would take two reads per file and one message per 16 files.
         Assert.InRange(_volume.ReadsOfPacks - reads, 1, Files / 100);
         Assert.InRange(_messages, 1, Files / 25);
         Assert.Equal(syncs, _volume.SyncsOfPacks);
@@ -67,7 +67,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
         await StoreAsync(Enumerable.Range(201, 70), Capability.SmallBytes + 1);
         await StoreAsync(Enumerable.Range(271, 200));
         DiskInspector.Damage(_disk, new FileId(5), 100);
-        DiskInspector.Damage(_disk, new FileId(6), -1); // only its record: that goes to the filesystem itself
+        DiskInspector.Damage(_disk, new FileId(6), -1); // Record damage is reported to the filesystem.
         _disk.Delete([new FileId(7), new FileId(260)]);
         _files[8] = _files[8] with { Open = OpenOf(9999) };
         _files[470] = _files[470] with { Content = _files[470].Content with { Size = 1 } };
@@ -124,7 +124,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
 
     private static OpenId OpenOf(int number) => new(new OpId(Guid.Empty, (ulong)number));
 
-    /// <summary>One pass over all bytes of replicas.</summary>
+    /// <summary>Runs one full scan of the replica data.</summary>
     private async Task ScanAsync()
     {
         var gate = new ActorGate(Fs, _disk, new FilesystemMeter(), ActorRefs.Nobody, default, default);

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>Checksums of what lies on a disk: of all, and of each block.</summary>
+/// <summary>Tests the whole-file and per-block checksums of stored data.</summary>
 public sealed class StoredFileTests : IDisposable
 {
     private static readonly FileId File = new(5);

@@ -231,7 +231,7 @@ public class SweepRulesTests
         var folder = new FoundFolder([Record(1, 7), Record(2, 7), Record(3, 8)], [Record(4, 7)], [], []);
         var effects = Go(SweepRules.OnFolder(_state, folder, new HashSet<FileId> { new(1), new(3), new(4) }, Settings));
         var question = Assert.Single(effects.OfType<SweepEffect.Ask>()).Question;
-        // an upload whose end was not seen always is
+        // An uncommitted upload is always queried.
         Assert.Equal([new FileId(4), new FileId(2)], question.Replicas.Select(replica => replica.File));
         Assert.Equal(3ul, _state.Counts.Replicas);
     }

@@ -5,7 +5,7 @@ using static Eos.Fst.FstProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>What a sweep logs of a replica that its directory does not know.</summary>
+/// <summary>Tests what a sweep logs for a replica that its directory has no record of.</summary>
 public sealed class UnclaimedReplicaTests
 {
     [Theory]

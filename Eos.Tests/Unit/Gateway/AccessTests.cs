@@ -10,9 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>
-/// The rules of access: what they say of a request, how they are set and shown, and what a client does that is held up.
-/// </summary>
+/// <summary>Tests access rules: how they are evaluated, set and listed, and how a stalled client behaves.</summary>
 public sealed class AccessTests
 {
     private static readonly UserBook Users = UserBook.Parse("ann:x:1001:100::/:\n", "users:x:100:\n");
@@ -108,7 +106,7 @@ public sealed class AccessTests
         Assert.Null(AccessJudge.After(book, who with { Caller = Caller.Root }, Errno.NoEntry));
     }
 
-    /// <summary>Ann is uid 1001, group 100, on h.example.org; bob 1002, group 200, on g.other.org.</summary>
+    /// <summary>Ann is uid 1001, gid 100, on h.example.org. Bob is uid 1002, gid 200, on g.other.org.</summary>
     [Theory]
     [InlineData("", "ann bob")]
     [InlineData("user:1001", "ann")]
@@ -319,7 +317,7 @@ public sealed class AccessTests
             ))
             : throw new ArgumentException(line);
 
-    /// <summary>Holds everybody up twice.</summary>
+    /// <summary>Stalls the first two requests.</summary>
     private sealed class StallingLink : IGatewayLink
     {
         public List<OpId> Asked { get; } = [];

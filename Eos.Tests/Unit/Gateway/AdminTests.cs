@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>Commands of administrators, run without actors.</summary>
+/// <summary>Tests admin commands without actors.</summary>
 public sealed class AdminTests
 {
     private readonly NamespaceInMemory _eos = new();

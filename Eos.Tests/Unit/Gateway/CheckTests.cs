@@ -10,7 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>`ns check`: silent where all is well, and naming each difference.</summary>
+/// <summary>Tests that <c>ns check</c> reports every inconsistency, and nothing for a consistent namespace.</summary>
 public abstract class CheckTests
 {
     private readonly NamespaceInMemory _eos = new();
@@ -145,7 +145,7 @@ public abstract class CheckTests
     [InlineData(3)]
     public void A_cycle_of_directories_is_named_once(ulong length)
     {
-        // The last row hangs below the cycle.
+        // The last row is a child of the cycle, not part of it.
         for (var i = 0ul; i <= length; i++)
         {
             var key = NamespaceIndex.Key(new DirectoryId(i < length ? 9000 + i : 8000));
@@ -254,7 +254,7 @@ public abstract class CheckTests
     public void A_path_is_a_position() =>
         Assert.Equal(2ul, Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = "/eos/dev/d" })).Files);
 
-    /// <summary>The change begins at some point of the check, and stands still for a while after any message.</summary>
+    /// <summary>Starts the change at various points of the check, and pauses it after each message in turn.</summary>
     [Theory]
     [InlineData("/eos/dev/a/b", "/eos/dev/d/b")]
     [InlineData("/eos/dev/a/f", "/eos/dev/d/g")]
@@ -287,7 +287,7 @@ public abstract class CheckTests
                     isWhole = _eos.DoUntil(change, cut) is not null;
                 if (at != 30)
                     return;
-                _eos.Do(change); // it may have been given up by now
+                _eos.Do(change); // It may have been aborted by now.
                 _eos.Heal();
             }
         }

@@ -13,7 +13,7 @@ using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>What is done with all files of a filesystem, and what nodes are told to forget.</summary>
+/// <summary>Tests commands that act on all files of a filesystem, and other space and node commands.</summary>
 public sealed class FsDeedTests
 {
     private readonly NamespaceInMemory _eos = new();

@@ -6,7 +6,7 @@ using Eos.Operations;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>Rules of access that name machines, for callers that are known by their address.</summary>
+/// <summary>Tests access rules with host names, for callers that are identified by IP address.</summary>
 public sealed class HostNameTests
 {
     private const string Address = "192.0.2.7";

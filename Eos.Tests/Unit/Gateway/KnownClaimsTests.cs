@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>Who a caller is may be remembered only as long as nothing that decides it has changed.</summary>
+/// <summary>Tests that a mapped identity is cached only while its inputs are unchanged.</summary>
 public class KnownClaimsTests
 {
     private static readonly Claim Ann = new(1000, 1000, "ann", "host1", "test");

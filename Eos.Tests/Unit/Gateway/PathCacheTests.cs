@@ -7,7 +7,7 @@ using static Eos.Tests.Support.NamespaceInMemory;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>Which questions the cache of a gateway saves, and that it hides no change for longer than it may.</summary>
+/// <summary>Tests which lookups the gateway's path cache avoids, and that it hides no change beyond its TTL.</summary>
 public class PathCacheTests
 {
     private readonly NamespaceInMemory _eos = new();
@@ -34,7 +34,9 @@ public class PathCacheTests
         Assert.Equal(1, QuestionsOfStat("b/f"));
     }
 
-    /// <param name="isSettled">False: the clock has not moved since the change before, so ctime stays.</param>
+    /// <param name="isSettled">
+    /// If false, the clock has not advanced since the last change, so ctime stays the same.
+    /// </param>
     [Theory]
     [InlineData("c", true)]
     [InlineData("a/c", true)]

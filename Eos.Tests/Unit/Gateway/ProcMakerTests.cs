@@ -6,9 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>
-/// The directories that every instance has: each after the one above it, whatever is lost on the way.
-/// </summary>
+/// <summary>Tests that an instance's system directories are created in order, even if messages are lost.</summary>
 public class ProcMakerTests : ActorTest
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>What holds for every request that a gateway knows, and for those to come.</summary>
+/// <summary>Tests rules that apply to every gateway request type, including types added later.</summary>
 public class RequestTests
 {
     private static IEnumerable<Type> Requests =>
@@ -35,7 +35,7 @@ public class RequestTests
         );
     }
 
-    /// <summary>Rules of access and the statistics of running instances have these names.</summary>
+    /// <summary>Access rules and statistics in existing instances depend on these names.</summary>
     [Fact]
     public void Requests_keep_the_names_that_EOS_has_for_them()
     {

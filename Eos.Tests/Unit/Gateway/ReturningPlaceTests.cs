@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>A file lacks a place when an open begins, and gets one before the open is answered.</summary>
+/// <summary>Tests opening a file with an unavailable location that returns or is replaced in the meantime.</summary>
 public sealed class ReturningPlaceTests
 {
     private const string Path = "/eos/dev/f";
@@ -147,7 +147,7 @@ public sealed class ReturningPlaceTests
         return new(found.Parent, _eos.Head().Op, held, fs, content.Size, content.Checksum, "f", null);
     }
 
-    /// <summary>A change looks at the file again to have a replica made.</summary>
+    /// <summary>Runs an action when an update looks the file up again in order to request a new replica.</summary>
     private void AtSecondLookup(Action happen)
     {
         var lookups = 0;

@@ -10,7 +10,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>What `key`, `upgrade` and `node drain` decide, by the node infos of three nodes.</summary>
+/// <summary>
+/// Tests the results of <c>key</c>, <c>upgrade</c> and <c>node drain</c> for a roster of three nodes.
+/// </summary>
 public sealed class RosterVerbsTests
 {
     private static readonly Levels Earlier = new(new(1, 1), new(3, 3));

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>Who has asked something lately.</summary>
+/// <summary>Tests the table of recently active clients.</summary>
 public sealed class SessionTests
 {
     private static readonly Instant Noon = new(1_700_000_000_000_000_000);

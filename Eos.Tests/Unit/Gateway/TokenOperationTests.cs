@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>`token`: who may issue which, and what one opens.</summary>
+/// <summary>Tests the <c>token</c> command: which users may issue which tokens, and what a token grants.</summary>
 public sealed class TokenOperationTests
 {
     private readonly NamespaceInMemory _eos = new();
@@ -238,7 +238,7 @@ public sealed class TokenOperationTests
             );
     }
 
-    /// <summary>The client says where a walk goes on that was cut off.</summary>
+    /// <summary>The client chooses the path at which an interrupted <c>find</c> resumes.</summary>
     [Fact]
     public void A_walk_does_not_begin_where_it_could_not_have_come()
     {

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>Nothing that the bearer of a token can change widens its scope.</summary>
+/// <summary>Tests that no change that a token's bearer can make widens the token's scope.</summary>
 public sealed class TokenScopeTests
 {
     private const uint Bearer = 7;

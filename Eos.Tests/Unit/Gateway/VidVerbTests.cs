@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>`vid`: each command, and what the rules are afterwards.</summary>
+/// <summary>Tests each <c>vid</c> subcommand and the identity mapping rules that result.</summary>
 public sealed class VidVerbTests
 {
     private readonly NamespaceInMemory _eos = new()
@@ -70,7 +70,7 @@ public sealed class VidVerbTests
     }
 
     /// <summary>
-    /// Whoever does this with the instance's key locks itself out; root on a node comes by the socket.
+    /// A caller that uses the instance key locks itself out; root on a node can still use the socket.
     /// </summary>
     [Fact]
     public void Holders_of_the_key_are_nobody_once_sss_is_disabled()

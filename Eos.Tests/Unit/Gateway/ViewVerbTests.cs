@@ -8,7 +8,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Gateway;
 
-/// <summary>`space`, `group`, `node` and `fs`: what they change, and what they refuse.</summary>
+/// <summary>
+/// Tests what the <c>space</c>, <c>group</c>, <c>node</c> and <c>fs</c> commands change and what they reject.
+/// </summary>
 public sealed class ViewVerbTests
 {
     private readonly NamespaceInMemory _eos = new();

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Grid;
 
-/// <summary>When a third-party copy is given up, with the default settings.</summary>
+/// <summary>Tests when a third-party copy is aborted under the default settings.</summary>
 public sealed class CopyProgressTests
 {
     private readonly CopyProgress _progress = new(

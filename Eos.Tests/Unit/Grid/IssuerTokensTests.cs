@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.Grid;
 
-/// <summary>Tokens of an issuer that a web server of the test stands for.</summary>
+/// <summary>Tests the verification of tokens from a mock issuer on a local web server.</summary>
 public sealed class IssuerTokensTests : IAsyncLifetime, IClock
 {
     private readonly TemporaryFolder _folder = new();

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Tests.Unit.Grid;
 
-/// <summary>The requests that a third-party copy sends to the other server.</summary>
+/// <summary>Tests the requests that a third-party copy sends to the remote server.</summary>
 public sealed class RemoteServerTests
 {
     [Theory]

@@ -7,12 +7,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.Grid;
 
-/// <summary>Attributes in proxies that the programs of VOMS have made.</summary>
+/// <summary>Tests the attributes in proxy certificates created by the VOMS tools.</summary>
 public sealed class VomsTests : IDisposable, IClock
 {
     /// <summary>
-    /// The critical extension of targets, with the host `elsewhere`. The option `-target` of `voms-proxy-fake` reads
-    /// the name from a stack frame that has ended, and sometimes crashes.
+    /// The critical targets extension for the host <c>elsewhere</c>. It replaces the <c>-target</c> option of
+    /// <c>voms-proxy-fake</c>, which reads the name from a dead stack frame and sometimes crashes.
     /// </summary>
     private const string ForAnotherHost = "2.5.29.55/true~300f300da00b8609656c73657768657265";
 

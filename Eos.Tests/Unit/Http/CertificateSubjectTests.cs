@@ -8,13 +8,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>Subjects of certificates as text, and the settings of HTTPS.</summary>
+/// <summary>Tests the formatting of certificate subjects, and the HTTPS settings.</summary>
 public sealed class CertificateSubjectTests
 {
     [Fact]
     public void A_subject_is_written_from_the_root_down_as_grid_tools_do()
     {
-        var builder = new X500DistinguishedNameBuilder(); // the last that is added stands first
+        var builder = new X500DistinguishedNameBuilder(); // The last component added comes first.
         builder.AddCommonName("Ann Lee");
         builder.AddOrganizationalUnitName("Users");
         builder.AddDomainComponent("example");
@@ -42,7 +42,7 @@ public sealed class CertificateSubjectTests
         Assert.Equal("", CertificateSubject.Format(new X500DistinguishedName("")));
     }
 
-    /// <summary>One part with two values.</summary>
+    /// <summary>Returns a name whose single component has two values.</summary>
     private static X500DistinguishedName TwoInOne()
     {
         var name = new AsnWriter(AsnEncodingRules.DER);

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>Uploads that go through three data ports, each with a disk of its own.</summary>
+/// <summary>Tests uploads through a chain of three data ports, each with its own disk.</summary>
 public sealed class ChainTests : IAsyncLifetime
 {
     private DataPorts _all = null!;
@@ -50,7 +50,7 @@ public sealed class ChainTests : IAsyncLifetime
     [Theory]
     [InlineData(0, 2)]
     [InlineData(1, 2)]
-    [InlineData(5_000_000, 3)] // with checksums of pages
+    [InlineData(5_000_000, 3)] // with a file of page checksums
     public async Task All_replicas_have_the_bytes_and_the_head_commits_once(int size, int filesOfReplica)
     {
         var bytes = HttpFiles.Bytes(size, size);
@@ -112,7 +112,7 @@ public sealed class ChainTests : IAsyncLifetime
         await NothingIsLeftAsync();
     }
 
-    /// <summary>It accepts the connection and reads nothing, as a process that is stopped.</summary>
+    /// <summary>The server accepts the connection but reads nothing, like a suspended process.</summary>
     [Fact]
     public async Task A_server_that_takes_nothing_is_named_and_nothing_is_left()
     {
@@ -147,8 +147,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// Between the head and the next server bytes are changed, or lost. That one holds what it got, and is told to drop
-    /// it.
+    /// Bytes are changed or lost between the head and the next server, which holds its copy until the head drops it.
     /// </summary>
     [Theory]
     [InlineData(false)]
@@ -177,7 +176,7 @@ public sealed class ChainTests : IAsyncLifetime
         {
             using var client = OwnHttp.Client();
             for (var request = 0; request < 2; request++)
-                await PassOneAsync(client, await way.GetContextAsync()); // the bytes, and what becomes of them
+                await PassOneAsync(client, await way.GetContextAsync()); // the upload, then the request to drop it
         }
 
         async Task PassOneAsync(HttpClient client, HttpListenerContext asked)
@@ -208,7 +207,7 @@ public sealed class ChainTests : IAsyncLifetime
         using var request = new HttpRequestMessage(HttpMethod.Put, DataPort.Url(Chain(11))) { Content = broken };
         await Assert.ThrowsAnyAsync<HttpRequestException>(() => Head.Client.SendAsync(request));
         await NothingIsLeftAsync();
-        Assert.All(Ports, port => Assert.Empty(port.Gate.Settled)); // a body without a length must not look complete
+        Assert.All(Ports, port => Assert.Empty(port.Gate.Settled)); // A chunked body must not appear complete.
     }
 
     [Fact]
@@ -251,7 +250,7 @@ public sealed class ChainTests : IAsyncLifetime
         await NothingIsLeftAsync();
     }
 
-    /// <summary>Gives some bytes and then fails.</summary>
+    /// <summary>A stream that returns some bytes and then fails.</summary>
     private sealed class BreakingStream(int size) : MemoryStream(new byte[size])
     {
         public override async ValueTask<int> ReadAsync(

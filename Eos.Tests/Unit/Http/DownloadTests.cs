@@ -92,7 +92,7 @@ public sealed class DownloadTests : IAsyncLifetime
         Assert.Contains("Content-Range: bytes 99999-99999/100000\r\n\r\n", text);
     }
 
-    /// <summary>As programs that read a tree of small pieces do.</summary>
+    /// <summary>Programs that read many small pieces of a tree-structured file send such requests.</summary>
     [Fact]
     public async Task A_thousand_ranges_come_in_one_answer_and_more_are_refused()
     {
@@ -165,7 +165,7 @@ public sealed class DownloadTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Another version may still come within that second, and would have the same date.</summary>
+    /// <summary>Another version written within the same second would have the same date.</summary>
     [Fact]
     public async Task A_date_names_no_version_before_its_second_is_over()
     {
@@ -205,7 +205,7 @@ public sealed class DownloadTests : IAsyncLifetime
             Assert.Equal($"sha-512=:{part}:", Header(answer, "Content-Digest"));
         }
 
-        // what is not read before it is sent has the stored checksum only
+        // If the data is not read before the response starts, only the stored checksum is available.
         using (var answer = await AskAsync(HttpMethod.Head, _small, null))
             Assert.Equal($"adler=:{Convert.ToBase64String(adler)}:", Header(answer, "Repr-Digest"));
         using (var answer = await AskAsync(HttpMethod.Get, _large, null))
@@ -281,8 +281,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// The namespace has the file, or there were no capability: a program that synchronises must not take it for
-    /// removed.
+    /// The capability shows that the file exists in the namespace, so a sync client must not treat it as removed.
     /// </summary>
     [Theory]
     [InlineData("gone")]
@@ -315,7 +314,7 @@ public sealed class DownloadTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Also for root: a directory in its place can't be opened for reading.</summary>
+    /// <summary>Replaces the file with a directory, which even root can't open for reading.</summary>
     private static void MakeUnreadable(string path)
     {
         File.Delete(path);
@@ -348,7 +347,7 @@ public sealed class DownloadTests : IAsyncLifetime
                 ClientTimeout = TimeSpan.FromSeconds(1),
             }
         );
-        var url = DataPort.Url(await port.StoreAsync(3, new byte[64 << 20])); // more than the buffers on the way hold
+        var url = DataPort.Url(await port.StoreAsync(3, new byte[64 << 20])); // larger than all buffers in between
         port.Gate.Idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var raw = await RawHttp.ConnectAsync(port.Port);
         await raw.SendAsync($"GET {url} HTTP/1.1\r\nHost: x\r\n\r\n");

@@ -6,13 +6,11 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>
-/// What any HTTP client gets when the replica at the server that it was sent to is not what it should be.
-/// </summary>
+/// <summary>Tests what a plain HTTP client receives if the replica on its data server is missing or corrupt.</summary>
 public sealed class FailoverTests : IAsyncLifetime
 {
     private static readonly byte[] Small = HttpFiles.Bytes(1, 100_000);
-    private static readonly byte[] Large = HttpFiles.Bytes(2, 5 << 20); // larger than what is verified first
+    private static readonly byte[] Large = HttpFiles.Bytes(2, 5 << 20); // too large to be verified before sending
     private DataPorts _ports = null!;
 
     public async Task InitializeAsync() => _ports = await DataPorts.StartAsync(2);

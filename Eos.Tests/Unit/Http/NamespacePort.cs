@@ -14,13 +14,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>A real namespace port before a gateway in memory, which sends clients to a real data port.</summary>
+/// <summary>A real namespace port with an in-memory gateway that redirects clients to a real data port.</summary>
 internal sealed class NamespacePort : IAsyncDisposable
 {
-    /// <summary>What begins so is served by another instance.</summary>
+    /// <summary>The prefix of paths that are routed to another instance.</summary>
     public const string Routed = "/eos/far/";
 
-    /// <summary>What tickets of the port are signed by.</summary>
+    /// <summary>The key that signs the port's tickets.</summary>
     public static readonly byte[] TicketKey = new byte[32];
 
     private readonly HttpDoors _endpoints;
@@ -47,8 +47,8 @@ internal sealed class NamespacePort : IAsyncDisposable
 
     public string Url => $"http://127.0.0.1:{_endpoints.MgmPort}";
 
-    /// <param name="root">Null: as in tests of data ports.</param>
-    /// <param name="commands">What runs commands; null: the command line.</param>
+    /// <param name="root">The XRootD settings; defaults to those of <c>DataPort</c>.</param>
+    /// <param name="commands">The command runner; defaults to that of the command line.</param>
     public static async Task<NamespacePort> StartAsync(
         string folder,
         HttpSettings? settings = null,

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Unit.Http;
 
 /// <summary>
-/// Transfers are held to the rate of their capability. Slower machines are slower: only the least time is looked at.
+/// Tests that transfers obey their capability's rate limit. Only the min duration is checked, as machines may be slow.
 /// </summary>
 public sealed class PaceTests : IDisposable
 {

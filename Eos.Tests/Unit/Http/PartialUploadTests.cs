@@ -5,7 +5,9 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>What a client says of a part of a file is compared before the part counts.</summary>
+/// <summary>
+/// Tests that the client's checksum and range of a partial upload are verified before the part is accepted.
+/// </summary>
 public sealed class PartialUploadTests : IAsyncLifetime
 {
     private const string Last = "bytes 10-11/12";

@@ -6,7 +6,9 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>A proxy that the environment names: .NET gives it to every HTTP client that does not refuse it.</summary>
+/// <summary>
+/// Tests that Eos ignores the environment's proxy, which .NET applies to every HTTP client by default.
+/// </summary>
 public sealed class ProxyTests : IDisposable
 {
     private readonly IWebProxy _before = HttpClient.DefaultProxy;
@@ -30,11 +32,11 @@ public sealed class ProxyTests : IDisposable
         await using var ports = await DataPorts.StartAsync(2);
         await using var client = ports.Client();
         var bytes = HttpFiles.Bytes(1, 100_000);
-        await client.PutAsync("/eos/dev/x", new MemoryStream(bytes)); // the head sends them on
+        await client.PutAsync("/eos/dev/x", new MemoryStream(bytes)); // The head forwards the data.
         await Eventually.True(() => ports.Ports[1].Gate.Held.IsEmpty, "the head's word arrives");
         File.Delete(ports.PathOf(0, ports.Ports[0].Gate.Committed.Single().File));
         var got = new MemoryStream();
-        await client.GetAsync("/eos/dev/x", got); // the head fetches them from the other
+        await client.GetAsync("/eos/dev/x", got); // The head fetches the data from the other server.
         Assert.Equal(bytes, got.ToArray());
         using var probe = new EndpointProbe(Eventually.Timeout);
         var endpoint = new Endpoint("127.0.0.1", 1, ports.Ports[0].Port);

@@ -6,7 +6,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>The head of a small upload sends it to all other places at its end, together with others.</summary>
+/// <summary>Tests that the head sends completed small uploads to all other locations in batches.</summary>
 public sealed class ReplicaBatchTests : IAsyncLifetime
 {
     private DataPorts _all = null!;
@@ -21,7 +21,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     [InlineData(0)]
     [InlineData(4096)]
     [InlineData(64 << 10)]
-    [InlineData(1 << 20)] // its client had said that it is small
+    [InlineData(1 << 20)] // announced by the client as small
     public async Task All_places_get_all_files_and_the_word_to_keep_them(int size)
     {
         var files = Enumerable.Range(1, 24).Select(number => Small((ulong)number)).ToList();
@@ -48,7 +48,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     [InlineData(0)]
     [InlineData(4097)]
     [InlineData(64 << 10)]
-    [InlineData(300_000)] // its client had said that it is small
+    [InlineData(300_000)] // announced by the client as small
     public async Task Stripes_that_go_in_batches_are_those_that_go_by_links(int size)
     {
         var bytes = HttpFiles.Bytes(1, size);

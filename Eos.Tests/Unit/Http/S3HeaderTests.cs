@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>How S3 reads and writes single headers and dates.</summary>
+/// <summary>Tests how the S3 endpoint parses and formats individual headers and dates.</summary>
 public sealed class S3HeaderTests
 {
     [Theory]

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>A client among servers that fail: it goes on elsewhere.</summary>
+/// <summary>Tests that the client fails over to another data server when one fails.</summary>
 public sealed class TransferTests : IAsyncLifetime
 {
     private const string Path = "/eos/dev/x";
@@ -18,7 +18,7 @@ public sealed class TransferTests : IAsyncLifetime
 
     public async Task InitializeAsync() => _client = (_ports = await DataPorts.StartAsync(3)).Client();
 
-    public async Task DisposeAsync() => await _client.DisposeAsync(); // and so the ports, which are its link
+    public async Task DisposeAsync() => await _client.DisposeAsync(); // This also disposes the ports.
 
     private async Task<byte[]> GetAsync(ByteRange? range = null)
     {
@@ -55,7 +55,7 @@ public sealed class TransferTests : IAsyncLifetime
         );
     }
 
-    /// <summary>It accepts connections and reads nothing, as a process that is stopped.</summary>
+    /// <summary>The server accepts connections but reads nothing, like a suspended process.</summary>
     [Fact]
     public async Task What_a_silent_server_does_not_take_goes_elsewhere()
     {
@@ -69,7 +69,7 @@ public sealed class TransferTests : IAsyncLifetime
             1 << 20
         );
         _ports.Replaced[_ports.Ports[0].Gate.Id] = ((IPEndPoint)silent.LocalEndpoint).Port;
-        var bytes = new byte[64 << 20]; // more than the buffers on the way hold
+        var bytes = new byte[64 << 20]; // larger than all buffers in between
         Assert.Equal((ulong)bytes.Length, (await _client.PutAsync(Path, new MemoryStream(bytes))).Size);
         Assert.Equal(
             [
@@ -84,7 +84,7 @@ public sealed class TransferTests : IAsyncLifetime
     public async Task A_stream_that_cant_be_set_back_is_sent_again_as_far_as_it_is_remembered()
     {
         await _ports.Ports[0].DisposeAsync();
-        await _client.PutAsync(Path, new OneWay(Bytes)); // the server refuses before anything was taken
+        await _client.PutAsync(Path, new OneWay(Bytes)); // The server fails before any data is read.
         Assert.Equal(Bytes, await GetAsync());
 
         var second = _ports.Ports[1].Gate;
@@ -152,7 +152,7 @@ public sealed class TransferTests : IAsyncLifetime
     {
         var stored = await _client.PutAsync(Path, new MemoryStream(Bytes));
         _ports.ForgetBlocks(0, stored.File);
-        _ports.Flip(0, stored.File, Bytes.Length - 1); // held back and never sent: what came before is right
+        _ports.Flip(0, stored.File, Bytes.Length - 1); // This byte is never sent; all earlier bytes are correct.
         Assert.Equal(Bytes, await GetAsync());
         Assert.Equal(
             [

@@ -22,7 +22,7 @@ public sealed class UploadTests : IAsyncLifetime
     [Theory]
     [InlineData(0, 2)]
     [InlineData(1, 2)]
-    [InlineData(3_000_000, 3)] // with checksums of pages
+    [InlineData(3_000_000, 3)] // with a file of page checksums
     public async Task An_upload_is_on_disk_with_its_checksum_when_it_is_answered(int length, int files)
     {
         var bytes = Bytes(length);
@@ -146,7 +146,7 @@ public sealed class UploadTests : IAsyncLifetime
         Assert.Empty(_folder.Files());
     }
 
-    /// <summary>After so many bytes the average rate would let it stay for hours.</summary>
+    /// <summary>After this much data, the average rate alone would keep the connection open for hours.</summary>
     [Fact]
     public async Task A_client_that_falls_silent_after_much_is_let_go_and_leaves_nothing()
     {

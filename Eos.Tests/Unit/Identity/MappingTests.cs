@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Identity;
 
-/// <summary>Who callers become by the rules of the instance.</summary>
+/// <summary>Tests how the instance's rules map callers to identities.</summary>
 public sealed class MappingTests
 {
     private static readonly UserBook Users = UserBook.Parse(
@@ -69,7 +69,7 @@ public sealed class MappingTests
         ann = Ann with { Proof = Proof.Kerberos };
         Assert.Equal((99u, "krb5"), Who(ann) is var nobody ? (nobody.Uid, nobody.Protocol) : default);
         Assert.Equal(1001u, Who(ann, ("krb5:\"<pwd>\":uid", "0")).Uid);
-        // a rule for one of them enables no others
+        // A rule for one principal does not enable the others.
         Assert.Equal(99u, Who(ann, ("krb5:\"ben\":uid", "2000")).Uid);
         Assert.Equal(2000u, Who(ann, ("krb5:\"ann\":uid", "2000")).Uid);
     }
@@ -101,7 +101,7 @@ public sealed class MappingTests
         );
         Assert.Equal((1001u, 100u, "ann", "https:ann"), (ann.Uid, ann.Gid, ann.Name, ann.Caller.Auth));
 
-        // the same at root://, where it may be another user
+        // The same subject over root://, where it may map to a different user.
         certificate = certificate with { Proof = Proof.Proxy };
         Assert.Equal(99u, Who(certificate, ("gsi:\"<pwd>\":uid", "0")).Uid);
         Assert.Equal(1001u, Who(certificate, ("https:\"/DC=org/CN=root\":uid", "1001")).Uid);

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Identity;
 
-/// <summary>Tickets: what an endpoint has seen, and what that makes of a claim.</summary>
+/// <summary>Tests tickets, which record the identity that an endpoint verified, and their effect on a claim.</summary>
 public sealed class TicketTests
 {
     private static readonly byte[] Key = [.. Enumerable.Range(0, 32).Select(n => (byte)n)];

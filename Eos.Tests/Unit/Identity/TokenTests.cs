@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.Identity;
 
-/// <summary>Tokens: made, read, and refused.</summary>
+/// <summary>Tests signing, reading and rejecting tokens.</summary>
 public sealed class TokenTests
 {
     private static readonly byte[] Key = [.. Enumerable.Range(0, 32).Select(i => (byte)i)];

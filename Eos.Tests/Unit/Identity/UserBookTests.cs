@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Identity;
 
-/// <summary>Users and groups as the files of a node have them.</summary>
+/// <summary>Tests the lookup of users and groups in a node's passwd and group files.</summary>
 public sealed class UserBookTests
 {
     private static readonly UserBook Book = UserBook.Parse(

@@ -25,7 +25,7 @@ public sealed class GroupFiguresTests
         Assert.Equal(Of(2, 12, 30, 4, 30, 30), _figures.Read(Minute(12)));
         Assert.Equal(Of(2, 12, 30, 0, 4, 30), _figures.Read(Minute(14)));
         Assert.Equal(Of(2, 12, 30, 0, 0, 4), _figures.Read(Minute(16)));
-        Did(8, Minute(16)); // the place of minute 10
+        Did(8, Minute(16)); // This reuses the slot of minute 10.
         Assert.Equal(Of(2, 11, 30, 8, 8, 8), _figures.Read(Minute(16)));
         Assert.Equal(Of(2, 11, 30, 0, 0, 0), _figures.Read(Minute(99)));
     }

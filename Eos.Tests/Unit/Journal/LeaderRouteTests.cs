@@ -51,7 +51,7 @@ public class LeaderRouteTests
     [Fact]
     public void A_leader_that_is_silent_is_left() => Assert.NotEqual(B, _route.Answered(B).Silent(B).Target);
 
-    /// <summary>It may be slow; if it is lost, the own member soon says so.</summary>
+    /// <summary>The leader may only be slow; if it is down, the local member soon reports that.</summary>
     [Fact]
     public void A_silent_leader_whom_the_own_member_hears_is_asked_again_and_left_in_the_end()
     {
@@ -75,7 +75,7 @@ public class LeaderRouteTests
         Assert.Equal(C, route.Said(C).Target);
     }
 
-    /// <summary>It may be cut off, or be no member any more.</summary>
+    /// <summary>The local member may be partitioned or removed from the group.</summary>
     [Fact]
     public void An_own_member_that_never_hears_of_a_leader_is_passed_over()
     {

@@ -5,8 +5,8 @@ namespace Eos.Tests.Unit.Kv;
 public sealed class ExportHoldTests
 {
     [Theory]
-    [InlineData(30, 1, 1000)] // it gets further, for eight hours
-    [InlineData(30, 0, 119)] // it asks for the same
+    [InlineData(30, 1, 1000)] // progress for eight hours
+    [InlineData(30, 0, 119)] // no progress
     [InlineData(60, 1, 0)]
     public void The_log_stays_while_a_member_gets_further(int secondsApart, ulong step, int held)
     {

@@ -8,7 +8,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>New groups from copies of states, and from what is left of members.</summary>
+/// <summary>Tests restoring a new Raft group from a state backup or from a former member's files.</summary>
 public sealed class GroupRestoreTests : IDisposable
 {
     private static readonly MemberId Only = new("new:1");
@@ -193,7 +193,7 @@ public sealed class GroupRestoreTests : IDisposable
         );
     }
 
-    /// <summary>Applies entries, in a batch each, and gives what the last one came to.</summary>
+    /// <summary>Applies each entry in its own batch and returns the result of the last one.</summary>
     private static async Task<object?> FeedAsync(string file, ulong after, params IEntry[] entries)
     {
         var cluster = after == 0 ? StateFiles.Cluster : "new";

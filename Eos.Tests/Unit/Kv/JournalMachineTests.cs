@@ -58,7 +58,7 @@ public class JournalMachineTests
             _kv.Give<Done>(Append(id, fence, 0, [.. Enumerable.Repeat("e", 1 + i % 3)]));
         }
         _kv.Give<Done>(new PutSnapshot("dir-2", fence, 3, 7, 0, 1, new byte[] { 1 }));
-        _kv.Give<Done>(new PutSnapshot("dir-8", fence, 3, 7, 0, 2, new byte[] { 1 })); // it has not all of its chunks
+        _kv.Give<Done>(new PutSnapshot("dir-8", fence, 3, 7, 0, 2, new byte[] { 1 })); // an incomplete snapshot
         var found = new List<string>();
         var after = "";
         var pages = 0;

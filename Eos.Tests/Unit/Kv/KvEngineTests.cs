@@ -130,14 +130,14 @@ public sealed class KvEngineTests : IDisposable
         Assert.Equal(new Term(1), kept!.Position.Term);
     }
 
-    /// <summary>Nodes live by their leases: the file may be slow, or refuse for a while.</summary>
+    /// <summary>Nodes depend on their leases, so a slow or temporarily locked file must not delay them.</summary>
     [Fact]
     public async Task While_the_file_is_far_behind_entries_are_applied_leases_answered_at_once_and_other_writes_later()
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(_folder.Of("slow.db"), ear, "behind-size = 64 KiB");
         using var other = SqliteFile.Open(_folder.Of("slow.db"), create: false, TimeSpan.FromSeconds(5));
-        other.Run("BEGIN IMMEDIATE"); // nobody else writes to the file now
+        other.Run("BEGIN IMMEDIATE"); // This blocks all other writers of the file.
         var feed = new EngineFeed(engine);
         for (var i = 0; i < 100; i++)
             feed.Own(new KvSubmission(KvBench.Together($"set key{i} {new string('v', 1000)}"), _ => { }));

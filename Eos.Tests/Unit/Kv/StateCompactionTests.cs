@@ -145,7 +145,7 @@ public sealed class StateCompactionTests : IDisposable
     private StateCompaction Prepare(Func<bool> isClosing) =>
         StateCompaction.Prepare(StatePath, StateFiles.Knobs(), _state.Writer, isClosing);
 
-    /// <summary>Whatever the outcome, the file must have all rows afterward.</summary>
+    /// <summary>Installs the compacted file and checks that the state has all rows, whatever the outcome.</summary>
     private string? Install(StateCompaction compaction)
     {
         var expected = _state.All();
@@ -162,7 +162,7 @@ public sealed class StateCompactionTests : IDisposable
 
     private void AssertNoTemporaryFiles() => Assert.Empty(Directory.GetFiles(_folder.Path, "*-compact*"));
 
-    /// <summary>Deletes a row, moves two between the tables of small and large rows, and adds one.</summary>
+    /// <summary>Deletes one row, moves two between the small-row and large-row tables, and adds one.</summary>
     private void ChangeRows()
     {
         _rows.Delete(Eos.Kv.Keys.Number(_index));

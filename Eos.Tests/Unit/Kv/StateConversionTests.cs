@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>Files of format 1, which have one table, and where rows lie in format 2.</summary>
+/// <summary>Tests the conversion of single-table format 1 files, and the placement of rows in format 2.</summary>
 public sealed class StateConversionTests : IDisposable
 {
     private const int Megabyte = 1_000_000;
@@ -17,7 +17,7 @@ public sealed class StateConversionTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>The state of a node of the release that wrote format 1, with a namespace and data of users.</summary>
+    /// <summary>The state file comes from a release that wrote format 1, and holds a namespace and user data.</summary>
     [Fact]
     public async Task A_state_of_the_release_before_opens_whole_and_is_converted_while_it_is_read_and_written()
     {
@@ -64,7 +64,7 @@ public sealed class StateConversionTests : IDisposable
         Assert.Null(ear.Failure);
     }
 
-    /// <summary>What the two files hold between two pieces, or in the middle of one, is what a kill leaves.</summary>
+    /// <summary>A copy of the database and its WAL between or during steps is what a kill would leave.</summary>
     [Fact]
     public void Killed_at_any_moment_of_the_conversion_it_has_all_rows_and_goes_on()
     {
@@ -105,8 +105,7 @@ public sealed class StateConversionTests : IDisposable
     }
 
     /// <summary>
-    /// SQLite reads whole records to compare their keys: a large one beside small ones makes each of their searches
-    /// slow.
+    /// SQLite reads whole records to compare keys, so a large record slows down searches for its small neighbors.
     /// </summary>
     [Fact]
     public void No_large_record_lies_where_small_ones_are_searched_and_no_long_key_where_short_ones_are()
@@ -144,7 +143,7 @@ public sealed class StateConversionTests : IDisposable
         packed.CopyTo(file);
     }
 
-    /// <summary>The same rows in memory, read as that release reads them.</summary>
+    /// <summary>Loads the file's rows into an in-memory state machine, reading them as format 1.</summary>
     private KvMachine Model(out LogIndex last)
     {
         using var db = SqliteFile.Open(Path, create: false, TimeSpan.Zero);
@@ -158,7 +157,7 @@ public sealed class StateConversionTests : IDisposable
         return new KvMachine(store);
     }
 
-    /// <summary>Small rows, some of a megabyte, and some whose key is as long.</summary>
+    /// <summary>Returns small rows, some with megabyte values and some with very long keys.</summary>
     private static List<(byte[] Key, byte[] Value)> Sample()
     {
         var rows = new List<(byte[], byte[])>();

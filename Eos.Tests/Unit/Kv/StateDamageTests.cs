@@ -8,7 +8,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>Damage in a state's file is found before a row is used.</summary>
+/// <summary>Tests that damage in the state file is detected before a row is used.</summary>
 public sealed class StateDamageTests : IDisposable
 {
     private const int Keys = 60;
@@ -37,7 +37,7 @@ public sealed class StateDamageTests : IDisposable
         {
             await File.WriteAllBytesAsync(Path, original);
             await File.WriteAllBytesAsync(Checksums, checksums);
-            var offset = random.Next(round % 4 == 0 ? 1024 : original.Length); // The first page has header and schema.
+            var offset = random.Next(round % 4 == 0 ? 1024 : original.Length); // Page 1 holds header and schema.
             FileDamage.FlipBit(Path, offset, random.Next(8));
 
             if (Record.Exception(() => Assert.Equal(rows, ReadRows())) is { } error)
@@ -62,7 +62,7 @@ public sealed class StateDamageTests : IDisposable
     {
         await CreateAsync(format);
 
-        // A record begins with the size of its header and the types of its key and value: blobs of 7 and 8 bytes.
+        // A record starts with its header size and the types of its key and value: blobs of 7 and 8 bytes.
         Assert.NotEqual(0, FileDamage.FlipText(Path, "\u0003\u001a\u001cukkey32", back: 9));
 
         Assert.NotNull(Check().Run(canRebuild: true));
@@ -219,7 +219,7 @@ public sealed class StateDamageTests : IDisposable
         Assert.Equal("$1", await feed.Ask("get a", LogIndex.None));
     }
 
-    /// <summary>Writes a closed state with small rows, large rows and rows with long keys.</summary>
+    /// <summary>Creates and closes a state with small rows, large rows and rows with long keys.</summary>
     private async Task CreateAsync(int format)
     {
         using var engine = StateFiles.Engine(Path, new EngineEar());
@@ -238,7 +238,7 @@ public sealed class StateDamageTests : IDisposable
         feed.Own(new KvSubmission(new SetConfiguration(null, rows, null), _ => { }));
     }
 
-    /// <summary>All rows, each found by a scan and by its key.</summary>
+    /// <summary>Returns all rows, each read both by a scan and by its key.</summary>
     private List<string> ReadRows()
     {
         using var db = StateDatabase.OpenAlone(Path, StateFiles.Knobs(), 1 << 20);

@@ -61,7 +61,7 @@ public sealed class StateFileTests : IDisposable
         Assert.Contains("eos restore", verdict.Trouble, StringComparison.Ordinal);
     }
 
-    /// <summary>Small and large records lie in tables of their own; each life looks into what it finds.</summary>
+    /// <summary>Small and large records are in separate tables, and each restart must find the right one.</summary>
     [Fact]
     public async Task A_value_that_grows_and_shrinks_is_stored_once_and_the_newest_is_read()
     {
@@ -190,8 +190,8 @@ public sealed class StateFileTests : IDisposable
     }
 
     /// <summary>
-    /// The file is behind for as long as the writer takes: until then the rows under way are in memory, however little
-    /// room there is.
+    /// Until the writer finishes, the file is out of date, so pending rows must stay in memory however small the cache
+    /// is.
     /// </summary>
     [Fact]
     public async Task Rows_that_are_being_written_are_read_from_memory()
@@ -226,7 +226,7 @@ public sealed class StateFileTests : IDisposable
             {
                 state.Rest();
                 for (byte i = 0; i < 50; i++)
-                    Assert.Equal(1000, state.Get([2, i])!.Value.Length); // what is read takes the room
+                    Assert.Equal(1000, state.Get([2, i])!.Value.Length); // These reads fill the cache.
             }
             Assert.Equal([("0101", "6E6577"), ("0102", "6E6577")], state.Between([1], [2]));
             Assert.Equal(

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>The bytes of a snapshot: each thing that they say of themselves is checked for itself.</summary>
+/// <summary>Tests the snapshot format: each integrity check must work on its own.</summary>
 public class StateImageTests
 {
     private static readonly KvRow[] Table =

@@ -4,9 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>
-/// A start applies again what the log has and the state's file has not: that is bounded, whatever is written how fast.
-/// </summary>
+/// <summary>Tests that the part of the log that must be replayed at startup is bounded at any write rate.</summary>
 public sealed class StateReplayTests : IDisposable
 {
     private const int Sets = 2000;
@@ -44,7 +42,7 @@ public sealed class StateReplayTests : IDisposable
         );
     }
 
-    /// <summary>The bound is looked at between rounds, and a round takes up to 64 batches.</summary>
+    /// <summary>The limit is checked between rounds, and a round applies up to 64 batches.</summary>
     [Theory]
     [InlineData(100, 100)]
     [InlineData(99, 163)]

@@ -5,7 +5,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>A state goes to a lagging member in pieces.</summary>
+/// <summary>Tests the chunked transfer of a snapshot to a lagging member.</summary>
 public sealed class StateSnapshotTests : IDisposable
 {
     private const int PieceSize = 500;
@@ -72,7 +72,7 @@ public sealed class StateSnapshotTests : IDisposable
     public async Task A_disk_that_refuses_the_snapshot_is_told_and_that_it_works_again()
     {
         var kept = await Kept(61);
-        Directory.CreateDirectory(_folder.Of("leader.db-export")); // nothing can be written there
+        Directory.CreateDirectory(_folder.Of("leader.db-export")); // This makes the export fail.
         _leader.Export(kept, 0, PieceSize, _ => { });
         await Eventually.Is(() => Task.FromResult(_ear.SnapshotsSaid), s => s.Count == 1, "the refusal is told");
         var trouble = _ear.SnapshotsSaid.Single()!.Message;

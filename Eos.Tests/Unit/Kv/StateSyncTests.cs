@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>A state whose disk does not sync for a while.</summary>
+/// <summary>Tests a state whose disk temporarily fails to sync.</summary>
 public sealed class StateSyncTests : IDisposable
 {
     private const string KeepsEach = "keep { entries = 1, interval = 20ms }";
@@ -57,7 +57,7 @@ public sealed class StateSyncTests : IDisposable
             ear.Log = from =>
             {
                 readFrom.Add(from);
-                return failing.Feed.From(from).Take(2); // a log gives pieces
+                return failing.Feed.From(from).Take(2); // The log returns partial results.
             };
             await failing.ApplyAsync(entries: 9);
             await Eventually.True(() => ear.DiskSaid.LastOrDefault(new IOException()) is null, "the disk works again");
@@ -92,7 +92,7 @@ public sealed class StateSyncTests : IDisposable
         Assert.Null((await verdict.Task.WaitAsync(EngineFeed.Timeout)).Trouble);
     }
 
-    /// <summary>An engine whose first fsync ends only when more has been applied, and then fails.</summary>
+    /// <summary>An engine whose first fsync blocks until more entries have been applied, and then fails.</summary>
     private sealed class FailingWhileApplying : IDisposable
     {
         private readonly ManualResetEventSlim _syncing = new();

@@ -5,7 +5,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Unit.Kv;
 
-/// <summary>Counters and configuration.</summary>
+/// <summary>Tests the id counters and the configuration in the metadata store.</summary>
 public class SystemStateTests
 {
     private readonly KvBench _kv = new();

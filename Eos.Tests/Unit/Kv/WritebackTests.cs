@@ -46,7 +46,7 @@ public sealed partial class WritebackTests : IDisposable
         Assert.Equal(Steps, attempts);
     }
 
-    /// <summary>Null: the kernel does not tell.</summary>
+    /// <summary>Returns the file's dirty bytes, or null if the kernel does not report them.</summary>
     private static long? DirtyBytesOf(SafeFileHandle file)
     {
         var counts = new long[5];

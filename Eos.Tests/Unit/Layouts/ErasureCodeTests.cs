@@ -5,7 +5,7 @@ namespace Eos.Tests.Unit.Layouts;
 
 public class ErasureCodeTests
 {
-    /// <summary>Every pattern of as many losses as there are parity stripes, up to ten stripes.</summary>
+    /// <summary>Covers every pattern that loses as many stripes as there are parities, up to ten stripes.</summary>
     [Fact]
     public void Any_losses_are_rebuilt_at_any_width()
     {
@@ -18,7 +18,8 @@ public class ErasureCodeTests
     }
 
     /// <summary>
-    /// Diagonal parity, as in EOS's raiddp, loses some pairs where the data stripes and one are no prime.
+    /// Diagonal parity, as in EOS's raiddp, can't rebuild some pairs unless the number of data stripes plus one is
+    /// prime.
     /// </summary>
     [Fact]
     public void Any_two_losses_are_rebuilt_at_each_width_of_raiddp()
@@ -63,7 +64,7 @@ public class ErasureCodeTests
         code.Encode(stripes);
         var expected = stripes[1].ToArray();
 
-        // stripes that are not named may be empty
+        // Stripes that are neither present nor missing may be empty.
         stripes[1] = new byte[100];
         stripes[2] = default;
         stripes[5] = default;
@@ -81,7 +82,9 @@ public class ErasureCodeTests
         Assert.Equal(0, stripes.Aggregate(0, (sum, stripe) => sum ^ stripe.Span[0]));
     }
 
-    /// <summary>Disks hold such bytes: neither the coefficients nor the parity may ever change.</summary>
+    /// <summary>
+    /// Stored files depend on these bytes, so neither the coefficients nor the parity may ever change.
+    /// </summary>
     [Fact]
     public void The_code_is_the_one_of_stored_files()
     {
@@ -153,7 +156,7 @@ public class ErasureCodeTests
             );
     }
 
-    /// <summary>Random data, and parity that must be overwritten.</summary>
+    /// <summary>Returns stripes of random bytes, including parity stripes that encoding must overwrite.</summary>
     private static Memory<byte>[] CreateStripes(ErasureCode code, int length)
     {
         var random = new Random(length);

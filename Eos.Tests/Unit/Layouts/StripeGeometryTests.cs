@@ -8,7 +8,7 @@ public class StripeGeometryTests
 
     public static TheoryData<int> Widths => [1, 2, 4, 5, 8, 12, 15];
 
-    /// <summary>Sizes around the limits of cells and groups.</summary>
+    /// <summary>Returns file sizes around the boundaries of cells and groups.</summary>
     public static IEnumerable<long> SizesAround(int data)
     {
         long group = data * Cell;

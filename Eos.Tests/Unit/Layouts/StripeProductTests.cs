@@ -5,7 +5,7 @@ using Eos.Layouts;
 namespace Eos.Tests.Unit.Layouts;
 
 /// <summary>
-/// Each kind of vectors gives the bytes of the portable path; those that the processor lacks are skipped.
+/// Tests that each SIMD implementation matches the portable one. Those that the CPU lacks are skipped.
 /// </summary>
 public class StripeProductTests
 {
@@ -26,7 +26,7 @@ public class StripeProductTests
     [VectorFact<Vector512<byte>, AffineVectors512>]
     public void Vectors_of_GFNI_with_AVX_512_agree() => AssertAgrees<Vector512<byte>, AffineVectors512>();
 
-    /// <summary>All of the GFNI path but the instruction itself, on any processor.</summary>
+    /// <summary>Covers the whole GFNI code path except the instruction itself, on any processor.</summary>
     [Fact]
     public void Vectors_with_an_affine_transform_in_software_agree() =>
         AssertAgrees<Vector512<byte>, SoftwareAffineVectors>();
@@ -54,7 +54,7 @@ public class StripeProductTests
                 }
     }
 
-    /// <summary>Stripes at odd addresses, with a byte between them that must stay.</summary>
+    /// <summary>Computes the product over unaligned stripes, separated by guard bytes that must not change.</summary>
     private static unsafe byte[] Compute(StripeProduct product, byte[] bytes, int inputs, int rows, int length)
     {
         var result = (byte[])bytes.Clone();
@@ -78,7 +78,7 @@ public class StripeProductTests
             Skip = TField.IsSupported ? null : $"not supported here: this processor has no {typeof(TField).Name}";
     }
 
-    /// <summary>As the manual of the processor defines GF2P8AFFINEQB.</summary>
+    /// <summary>Emulates GF2P8AFFINEQB as defined in the processor manual.</summary>
     private readonly unsafe struct SoftwareAffineVectors : IFieldVectors<Vector512<byte>>
     {
         public static bool IsSupported => true;

@@ -11,7 +11,7 @@ namespace Eos.Tests.Unit.Master;
 
 public sealed class SiteRulesTests
 {
-    /// <summary>Each letter is a voter at the site of that name; `-` has no geotag.</summary>
+    /// <summary>Each letter is a voter at the site of that name; <c>-</c> is a voter without a geotag.</summary>
     [Theory]
     [InlineData("aab", "", "a", "b")]
     [InlineData("aab", "b", "b", "b")]

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>Requests that name their directory or file by its number.</summary>
+/// <summary>Tests requests that identify their directory or file by id.</summary>
 public sealed class AnchorTests
 {
     private const string D = "/eos/dev/d",

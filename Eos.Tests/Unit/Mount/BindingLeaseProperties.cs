@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>A mount, its node and the node of a directory, with messages that are late, lost and reordered.</summary>
+/// <summary>Simulates a mount, its node and a directory's node, with delayed, lost and reordered messages.</summary>
 public sealed class BindingLeaseProperties : IClock
 {
     private const ulong Directory = 7;
@@ -141,7 +141,7 @@ public sealed class BindingLeaseProperties : IClock
         }
     }
 
-    /// <summary>Enough rounds for any lease to be recalled and taken again.</summary>
+    /// <summary>Runs enough rounds for any lease to be recalled and acquired again.</summary>
     private void Exchange()
     {
         for (var round = 0; round < 12; round++)

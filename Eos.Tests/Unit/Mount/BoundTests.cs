@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>What a mount keeps or tries to be fast has a bound.</summary>
+/// <summary>Tests that the caches and fast paths of a mount are bounded.</summary>
 public sealed class BoundTests : IClock, IGatewayLink
 {
     private const int Listed = 200;

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>Files with several names, as all protocols meet them.</summary>
+/// <summary>Tests files with several hard links, as all protocols see them.</summary>
 public sealed class HardLinkTests
 {
     private const string D = "/eos/dev/d";
@@ -188,7 +188,7 @@ public sealed class HardLinkTests
         _eos.Settle();
         Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h)));
 
-        // the filesystem of this instance reports no replicas
+        // The filesystem of this test instance reports no replicas.
         var faults = _eos.Parts.SelectMany(part => part.Faults);
         Assert.All(faults, fault => Assert.Contains("has 0 replicas", fault.Text));
     }

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>The leases of a mount against the book of its node, message by message.</summary>
+/// <summary>Tests a mount's leases together with its node's lease table, message by message.</summary>
 public sealed class LeaseTests : IClock
 {
     private const ulong Directory = 7;

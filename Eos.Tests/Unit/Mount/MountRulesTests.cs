@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>What the namespace does for mounts: new files, their bytes, times and locks.</summary>
+/// <summary>Tests the namespace operations used by mounts: file creation, rewrites, timestamps and locks.</summary>
 public sealed class MountRulesTests
 {
     private const string D = "/eos/dev/d",

@@ -9,7 +9,7 @@ using Needs = Eos.Api.MountProtocol.Rights;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>What the instance keeps for the files that mounts have open.</summary>
+/// <summary>Tests the state that the instance keeps for files that are open in mounts.</summary>
 public sealed class OpenStateTests
 {
     private const string D = "/eos/dev/d",

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>A file whose names lie in several directories.</summary>
+/// <summary>Tests a file whose hard links are in several directories.</summary>
 public sealed class SpreadLinkTests
 {
     private const string A = "/eos/dev/a",
@@ -195,7 +195,7 @@ public sealed class SpreadLinkTests
         );
     }
 
-    /// <summary>Requests are cut at any step, run side by side, and are repeated or given up.</summary>
+    /// <summary>Requests run concurrently, are interrupted at any step, and are then retried or abandoned.</summary>
     [Fact]
     public void Whatever_is_cut_short_each_name_has_its_file_and_each_file_its_count()
     {

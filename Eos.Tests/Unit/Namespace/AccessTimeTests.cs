@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>The time of access: only where it is wanted, and as exactly as it is wanted.</summary>
+/// <summary>Tests that access times are recorded only where enabled, at the configured granularity.</summary>
 public class AccessTimeTests
 {
     private readonly NamespaceInMemory _eos = new();

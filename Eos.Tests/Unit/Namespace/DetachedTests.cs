@@ -9,7 +9,7 @@ using DropDetached = Eos.Namespace.DirectoryProtocol.DropDetached;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Files that were removed and wait for their replicas to be deleted.</summary>
+/// <summary>Tests removed files that are waiting for their replicas to be deleted.</summary>
 public class DetachedTests
 {
     private static readonly DirectoryId Dev = new(3);
@@ -35,7 +35,7 @@ public class DetachedTests
             ? _eos.Do(h => new Administer(h, args[0], args[1], [.. args.Skip(2)], NoOptions), uid)
             : null!;
 
-    /// <summary>A file with two replicas; its number, and its directory.</summary>
+    /// <summary>Creates a file with two replicas and returns its id and directory.</summary>
     private (ulong File, DirectoryId Directory) Put(string path, uint uid = 0)
     {
         _eos.Put(path, uid);
@@ -266,7 +266,7 @@ public class DetachedTests
         {
             if (i % 500 == 0)
                 model.Now += Outcomes.Keep * 2;
-            model.Put("f", i); // in the place of the one before
+            model.Put("f", i); // This replaces the previous file.
         }
         model.Tell(new DirectoryProtocol.RemoveFile(DirectoryModel.Id, model.Call(), "f"));
         Assert.Equal(1000, model.State.Detached.Count);

@@ -5,12 +5,14 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What holds for every command that a directory knows, and for those to come.</summary>
+/// <summary>Tests rules that apply to every directory command, including commands added later.</summary>
 public class DirectoryCommandTests
 {
     private const string Held = "held";
 
-    /// <summary>The rules of renaming look at held names themselves: they are who gives them free.</summary>
+    /// <summary>
+    /// The commands that name an entry, except the move commands that check and release held names themselves.
+    /// </summary>
     public static TheoryData<Type> NamedCommands { get; } =
     [
         .. typeof(ICommand)
@@ -33,7 +35,9 @@ public class DirectoryCommandTests
         Assert.Contains(Held, directory.State.Prepared.Keys);
     }
 
-    /// <summary>A name that is held is no entry: it has no rows yet, and none when it is free again.</summary>
+    /// <summary>
+    /// The events that name an entry. Holding or releasing a name is excluded, since a held name has no index rows.
+    /// </summary>
     public static TheoryData<Type> NamedEvents { get; } =
     [
         .. typeof(IEvent)
@@ -43,7 +47,7 @@ public class DirectoryCommandTests
             .Where(type => NamesOf(type).Any()),
     ];
 
-    /// <summary>The rows of the indexes follow from what an event touches.</summary>
+    /// <summary>Index rows are derived from the entries that an event touches.</summary>
     [Theory]
     [MemberData(nameof(NamedEvents))]
     public void An_event_touches_the_entries_that_it_names(Type type)
@@ -54,7 +58,9 @@ public class DirectoryCommandTests
             Assert.Contains((string)type.GetProperty(name)!.GetValue(e)!, touched);
     }
 
-    /// <summary>It is stored with snapshots, else a repetition after a restart is answered otherwise.</summary>
+    /// <summary>
+    /// Replies are stored in snapshots; otherwise a retry after a restart would get a different reply.
+    /// </summary>
     [Fact]
     public void An_answer_that_is_remembered_is_the_same_after_a_restart()
     {
@@ -74,7 +80,7 @@ public class DirectoryCommandTests
         .. typeof(IForDirectory)
             .Assembly.GetTypes()
             .Where(type => type is { IsAbstract: false } && type.IsAssignableTo(typeof(IForDirectory)))
-            .Where(type => type.DeclaringType != typeof(TotalsProtocol)), // the actor has them for TotalsRules
+            .Where(type => type.DeclaringType != typeof(TotalsProtocol)), // TotalsRules handles these in the actor.
     ];
 
     [Theory]
@@ -82,7 +88,7 @@ public class DirectoryCommandTests
     public void Every_message_for_a_directory_has_a_rule(Type type) =>
         Assert.NotNull(DirectoryModel.Begun().Tell((IForDirectory)Samples.Of(type, new Random(1))));
 
-    /// <summary>Parameters of a command or event that are names of entries in the directory that it goes to.</summary>
+    /// <summary>Returns the parameters of a command or event that name entries in its directory.</summary>
     private static IEnumerable<string> NamesOf(Type type) =>
         type.GetConstructors()
             .Single()

@@ -21,7 +21,7 @@ public class DirectoryRulesTests
         Assert.Empty(_dir.Tell(commit).Events);
         Assert.Equal(commit.Op, _dir.Ask<FstProtocol.Committed>(commit).Op);
         _dir.Ask<Done>(new RemoveFile(DirectoryModel.Id, _dir.Call(), "f"));
-        _dir.Ask<FstProtocol.Committed>(commit); // it had happened, though the file is gone by now
+        _dir.Ask<FstProtocol.Committed>(commit); // The commit did succeed, although the file has since been removed.
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public class DirectoryRulesTests
             )
         );
         _dir.Now += DirectoryModel.Settings.OpenExpiry;
-        // another clock may allow its commit
+        // A node with a different clock might still accept the commit.
         Assert.Equal([FstProtocol.Ownership.Wait], Judged(_dir, new FstProtocol.Held(open.File, open.Id)));
         _dir.Follow(
             DirectoryRules.Tick(_dir.State, new Facts(_dir.Now, DirectoryModel.Settings), new OpId(default, 1))
@@ -169,7 +169,7 @@ public class DirectoryRulesTests
     }
 
     /// <summary>
-    /// The directory that it goes to has been silent for so long that what has left is forgotten here.
+    /// The destination has been unresponsive for so long that the source's record of departed files has expired.
     /// </summary>
     [Fact]
     public void Replicas_of_a_file_on_its_way_elsewhere_are_kept_however_long_it_takes()
@@ -182,7 +182,7 @@ public class DirectoryRulesTests
         _dir.Now += Outcomes.Keep + TimeSpan.FromSeconds(1);
         HandOver("next");
         Assert.Equal([FstProtocol.Ownership.Keep], Judged(_dir, new FstProtocol.Held(file.Id, file.Open)));
-        _dir.Ask<FstProtocol.Committed>(commit); // and whoever stored it hears that it was stored
+        _dir.Ask<FstProtocol.Committed>(commit); // A retried commit still reports success.
     }
 
     private void HandOver(string name)

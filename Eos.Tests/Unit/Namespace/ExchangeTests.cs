@@ -9,7 +9,7 @@ public class ExchangeTests
 {
     private NamespaceInMemory _eos = new();
 
-    /// <summary>Each name is told by the size of the file that it leads to.</summary>
+    /// <summary>Each entry is identified by the size of the file that it leads to.</summary>
     [Theory]
     [InlineData("a/f", "b/f")]
     [InlineData("a/f", "b/d")]
@@ -85,7 +85,7 @@ public class ExchangeTests
         _eos.Must(h => new MountProtocol.MakeHardLink(h, "/eos/dev/a/shared", "/eos/dev/a/link"));
     }
 
-    /// <returns>Null: the name is held.</returns>
+    /// <summary>Returns the size of the file that the path leads to, or null if the name is held.</summary>
     private ulong? SizeOf(string path) =>
         _eos.Do(h => new Stat(h, $"/eos/dev/{path}")) switch
         {

@@ -17,6 +17,7 @@ public class FeedProperties
     private readonly List<string> _directories = [];
     private NamespaceInMemory _eos = new();
 
+    /// <summary>The visible state of an entry.</summary>
     /// <param name="Self">The name under which a directory's own changes are recorded.</param>
     private sealed record Seen(TreeName? Self, string Looks);
 
@@ -114,7 +115,9 @@ public class FeedProperties
 
     private Entry Stat(string path) => Assert.IsType<Status>(_eos.Do(h => new Stat(h, path))).Entry;
 
-    /// <summary>What a listing shows. The entries of a directory keep their keys when it is renamed.</summary>
+    /// <summary>
+    /// Returns the visible state of a tree. A directory's entries keep their keys when it is renamed.
+    /// </summary>
     private Dictionary<TreeName, Seen> Look(string path = Top)
     {
         var (seen, id) = (new Dictionary<TreeName, Seen>(), new DirectoryId(Stat(path).Id));

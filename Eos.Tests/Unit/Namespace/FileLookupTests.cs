@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Files by their numbers, in a directory of a few pages that all may have each.</summary>
+/// <summary>Tests file lookup by id in a directory of several pages whose id ranges overlap.</summary>
 public sealed class FileLookupTests
 {
     private const int Files = 500;

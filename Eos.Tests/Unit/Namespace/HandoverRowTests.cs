@@ -7,7 +7,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>A file on its way to the bin or to its versions stays in the index by which a drain goes.</summary>
+/// <summary>
+/// Tests that a file being moved to the recycle bin or to its versions stays in the index that a drain uses.
+/// </summary>
 public sealed class HandoverRowTests
 {
     private const string D = "/eos/dev/d";

@@ -3,7 +3,7 @@ using Eos.Tests.Support.Chaos;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>The harness of `./eos chaos` notices a store that lies, and believes one that does not.</summary>
+/// <summary>Tests that the <c>./eos chaos</c> checker detects a faulty store and accepts a correct one.</summary>
 public class HistoryTests
 {
     private static readonly HistoryClient.Work Work = new(Keys: 3, TimeSpan.Zero, TimeSpan.FromSeconds(30));

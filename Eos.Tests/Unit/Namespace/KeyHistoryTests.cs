@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What file protocols do in a bucket leaves its S3 versions.</summary>
+/// <summary>Tests that changes made through file protocols preserve a bucket's S3 versions.</summary>
 public sealed class KeyHistoryTests
 {
     private const string B = BucketInMemory.Path;
@@ -25,7 +25,7 @@ public sealed class KeyHistoryTests
 
     private NamespaceInMemory Eos => _bucket.Eos;
 
-    /// <summary>The sizes of all versions, the newest first. A delete marker has 0.</summary>
+    /// <summary>The sizes of all versions, newest first. A delete marker has size 0.</summary>
     private string History => string.Join(' ', _bucket.List(versions: true).Select(row => row.File!.Content.Size));
 
     [Theory]

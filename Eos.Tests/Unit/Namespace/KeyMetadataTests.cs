@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>When the copy of an object onto itself keeps its file.</summary>
+/// <summary>Tests when copying an object onto itself keeps the existing file.</summary>
 public sealed class KeyMetadataTests
 {
     private const string B = BucketInMemory.Path;

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Keys of S3 beside the other protocols.</summary>
+/// <summary>Tests S3 keys and their interaction with the other protocols.</summary>
 public sealed class KeyTests
 {
     private const string B = BucketInMemory.Path;
@@ -321,7 +321,9 @@ public sealed class KeyTests
 
     private static Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;
 
-    /// <returns>The sizes of all versions, and the number of uploads.</returns>
+    /// <summary>
+    /// Advances the clock, applies the lifecycle, and returns the sizes of all versions and the number of uploads.
+    /// </summary>
     private (string, int) AfterDays(double days)
     {
         Eos.Now += TimeSpan.FromDays(days);

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>A lifecycle removes only what its owner has asked for.</summary>
+/// <summary>Tests that a lifecycle configuration removes only what the bucket's owner requested.</summary>
 public sealed class LifecycleTests
 {
     private const string B = BucketInMemory.Path,
@@ -127,7 +127,9 @@ public sealed class LifecycleTests
         Eos.Commit(open, size, modified: LongAgo);
     }
 
-    /// <summary>Of all versions, in the order of their keys.</summary>
+    /// <summary>
+    /// Advances the clock, applies the lifecycle, and returns the sizes of all versions in key order.
+    /// </summary>
     private string SizesAfter(int days)
     {
         Eos.Now += TimeSpan.FromDays(days);

@@ -29,7 +29,7 @@ public class LinkTests
         Assert.Equal(EntryKind.Directory, Stat("/eos/dev/root").Kind);
         Assert.Equal(Errno.IsADirectory, _eos.Refusal(h => new OpenRead(h, "/eos/dev/root")));
 
-        _eos.Put("/eos/dev/absolute/relative", size: 9); // through the link to the file
+        _eos.Put("/eos/dev/absolute/relative", size: 9); // This writes through the link.
         Assert.Equal(9ul, Stat("/eos/dev/d/e/f").Size);
         _eos.Put("/eos/dev/absolute/new", size: 2);
         Assert.Equal(2ul, Stat("/eos/dev/d/new").Size);

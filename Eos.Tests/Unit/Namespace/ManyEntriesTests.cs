@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Unit;
 
 /// <summary>
-/// Directories with more entries than a directory remembers operations of one client, and than there are in one page:
-/// commands about trees do all of their work there too.
+/// Tests recursive commands on directories with more entries than one page holds or than the per-client limit of
+/// remembered operations.
 /// </summary>
 public class ManyEntriesTests
 {
@@ -39,7 +39,7 @@ public class ManyEntriesTests
         Assert.All(All(), row => Assert.Equal(new Owner(7, 8), row.File?.Owner ?? row.Directory!.Owner));
         Assert.All(_eos.State(IdOf(D)).Entries.All.OfType<ChildEntry>(), child =>
             Assert.Equal(new Owner(7, 8), child.Seed.Owner)
-        ); // and their parent knows
+        ); // The parent's entries are updated too.
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public class ManyEntriesTests
     {
         PutFiles(D + "/t", 3);
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle/"), "", false));
-        _eos.Do(h => new OpenWrite(h, D + "/t/g", null, true, null)); // whoever writes there keeps the directory
+        _eos.Do(h => new OpenWrite(h, D + "/t/g", null, true, null)); // An open upload blocks the directory's removal.
         _eos.Do(h => new RemoveTree(h, D + "/t"));
         var lines = Assert.IsType<Report>(_eos.Do(h => new Administer(h, "recycle", "purge", [], NoOptions))).Lines;
         Assert.DoesNotContain(lines, line => line.StartsWith("success", StringComparison.Ordinal));
@@ -97,8 +97,8 @@ public class ManyEntriesTests
     }
 
     /// <summary>
-    /// Every third answer is lost, so that its question comes again. Whether a gateway says too early that it has an
-    /// answer is looked at with each command.
+    /// Every third response is lost, so its request is retried. Each command also checks that the gateway does not
+    /// acknowledge a response too early.
     /// </summary>
     [Fact]
     public void However_many_answers_are_lost_each_entry_is_removed_and_counted_once()
@@ -130,7 +130,7 @@ public class ManyEntriesTests
         Assert.Equal(((ulong)Many, (ulong)Many, 0ul), (first.Files, other!.Files, first.Faults + other.Faults));
     }
 
-    /// <summary>It was entered, and what was in it is gone: what is above it goes all the same.</summary>
+    /// <summary>The subdirectory is removed after the walk has entered it.</summary>
     [Fact]
     public void What_another_removal_takes_away_meanwhile_keeps_nothing_above_it()
     {
@@ -160,7 +160,7 @@ public class ManyEntriesTests
         Assert.Equal(false, _eos.Has(D));
     }
 
-    /// <summary>The client had asked a second time, got its answer, and went on.</summary>
+    /// <summary>The client has already retried, received its response and continued.</summary>
     [Fact]
     public void A_late_duplicate_of_a_removal_takes_nothing_away_that_has_come_since()
     {

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>`mv` over a file: what becomes of the one that is replaced.</summary>
+/// <summary>Tests what happens to a file that <c>mv</c> replaces.</summary>
 public class MoveOverTests
 {
     private const int MaxMessages = 60;
@@ -123,7 +123,8 @@ public class MoveOverTests
     }
 
     /// <summary>
-    /// The gateway stops after so many words: the old content is under its name, or a version, in any case once.
+    /// The gateway stops after each possible number of messages. The old content must exist once, as the file or as a
+    /// version.
     /// </summary>
     [Theory]
     [InlineData("d/new")]

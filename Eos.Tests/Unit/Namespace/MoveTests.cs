@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Renaming from one directory into another: what it does, and what a crash after any step leaves.</summary>
+/// <summary>Tests renames between directories, including the state after a crash at any step.</summary>
 public class MoveTests
 {
     private const int MaxMessages = 60;
@@ -57,7 +57,7 @@ public class MoveTests
         Make("src/d1", "src/d2/e", "src/d4", "dst/d1");
         _eos.Put("/eos/dev/src/d2/e/f", size: 5);
         _eos.Put("/eos/dev/dst/t1", size: 5);
-        Move("src/d1", "dst/"); // takes the place of an empty one
+        Move("src/d1", "dst/"); // This replaces an empty directory.
         Move("src/d2", "dst/d1/");
         Move("src/d4", "dst/n4");
         Assert.Equal(5ul, SizeOf("dst/d1/d2/e/f"));
@@ -108,8 +108,8 @@ public class MoveTests
     }
 
     /// <summary>
-    /// The gateway stops after so many words; whoever looks sees the entry in one place, or is told to wait; then it is
-    /// in one place for ever.
+    /// The gateway stops after each possible number of messages. Readers see the entry in one place or must wait, and
+    /// after recovery it is in exactly one place.
     /// </summary>
     [Theory]
     [InlineData("a/f", "b/g", "b/g")]
@@ -151,7 +151,7 @@ public class MoveTests
                 : 0;
     }
 
-    /// <summary>The client asks again, with the same operation, as it does when a gateway is lost.</summary>
+    /// <summary>The client retries with the same operation id, as it does when a gateway is lost.</summary>
     [Theory]
     [InlineData("a/f", "b/f")]
     [InlineData("a/d", "b/e")]

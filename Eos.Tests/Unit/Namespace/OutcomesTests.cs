@@ -8,7 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What a directory remembers of operations, and for how long.</summary>
+/// <summary>Tests which operation results a directory remembers, and for how long.</summary>
 public class OutcomesTests
 {
     private readonly DirectoryModel _dir = DirectoryModel.Begun();
@@ -26,7 +26,7 @@ public class OutcomesTests
         foreach (var open in new[] { done, given })
         {
             Assert.Null(_dir.State.Seen.AnswerTo(open.Id.Op));
-            Assert.True(_dir.State.Seen.IsAnswered(open.Id.Op)); // so that a late duplicate does not open it again
+            Assert.True(_dir.State.Seen.IsAnswered(open.Id.Op)); // A late duplicate must not open the file again.
         }
     }
 
@@ -89,8 +89,8 @@ public class OutcomesTests
     }
 
     /// <summary>
-    /// The child tells its parent under the operation that changed it. The client may have its answer by then, and have
-    /// gone on.
+    /// The child notifies its parent under the id of the operation that changed it. By then, the client may have its
+    /// response and have sent later operations.
     /// </summary>
     [Fact]
     public void A_parent_learns_of_a_childs_new_owner_also_after_the_answer()
@@ -128,7 +128,7 @@ public class OutcomesTests
         );
     }
 
-    /// <summary>As a client does that makes one change after the other.</summary>
+    /// <summary>Opens a file as a client that has received the responses to all its earlier operations.</summary>
     private OpenRecord Open(string name) =>
         _dir.Ask<FileOpened>(
             new OpenFile(

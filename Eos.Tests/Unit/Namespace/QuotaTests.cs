@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Quota nodes through operations, with directories in memory.</summary>
+/// <summary>Tests quota nodes through gateway operations on in-memory directories.</summary>
 public sealed class QuotaTests
 {
     private const string T = "/eos/dev/t";
@@ -26,7 +26,7 @@ public sealed class QuotaTests
         _eos.Must(h => new MakeDirectory(h, T, false, 0x5ff));
     }
 
-    /// <summary>Scenario 84.</summary>
+    /// <summary>Covers scenario 84 of Eos.Tests/Scenarios.</summary>
     [Fact]
     public void A_limit_is_set_at_a_path_that_is_an_option_or_the_last_argument()
     {
@@ -53,7 +53,7 @@ public sealed class QuotaTests
         );
     }
 
-    /// <summary>Scenario 86.</summary>
+    /// <summary>Covers scenario 86 of Eos.Tests/Scenarios.</summary>
     [Fact]
     public void A_correction_shows_until_the_node_is_counted_again()
     {
@@ -82,7 +82,7 @@ public sealed class QuotaTests
         Assert.Equal(Errno.Invalid, Refusal("ns", "update_quotanode", [T, "uid:3"]));
     }
 
-    /// <summary>Scenario 87.</summary>
+    /// <summary>Covers scenario 87 of Eos.Tests/Scenarios.</summary>
     [Fact]
     public void A_project_counts_for_all_who_have_no_quota_of_their_own()
     {
@@ -97,7 +97,7 @@ public sealed class QuotaTests
         Assert.Null(Put(T + "/c", 5, 200));
     }
 
-    /// <summary>Scenario 89.</summary>
+    /// <summary>Covers scenario 89 of Eos.Tests/Scenarios.</summary>
     [Fact]
     public void What_is_booked_must_stay_below_the_limit_and_root_may_all()
     {
@@ -106,15 +106,15 @@ public sealed class QuotaTests
         Assert.Null(Put(T + "/f", 3, 499));
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/g", 3, 1));
         Assert.Null(Put(T + "/r", 0, 900));
-        Assert.Equal(Errno.QuotaExceeded, Put(T + "/h", 7, 1)); // a node, and no quota for that user
-        Assert.Null(Put("/eos/dev/h", 7, 1)); // no node at all
+        Assert.Equal(Errno.QuotaExceeded, Put(T + "/h", 7, 1)); // a quota node without a quota for this user
+        Assert.Null(Put("/eos/dev/h", 7, 1)); // outside any quota node
         Assert.Contains(Ls(T), l =>
             l.Contains("uid=3 ", StringComparison.Ordinal)
             && l.EndsWith("statusbytes=warning statusfiles=ignored", StringComparison.Ordinal)
         );
     }
 
-    /// <summary>EOS's odd comparisons.</summary>
+    /// <summary>Matches the off-by-one comparisons of CERN's EOS.</summary>
     [Fact]
     public void A_user_may_have_one_file_more_than_the_limit_and_a_group_one_less()
     {
@@ -169,12 +169,12 @@ public sealed class QuotaTests
             )
         );
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/f3", 3, 100));
-        Assert.Equal(Errno.QuotaExceeded, Put(T + "/f2", 4, 100)); // of somebody else
+        Assert.Equal(Errno.QuotaExceeded, Put(T + "/f2", 4, 100)); // a different user
         var again = Assert.IsType<Redirect>(
             _eos.Do(h => new OpenWrite(h with { Op = lost!.Value }, T + "/f2", 700, true, null), 3)
-        ); // its answer was lost
+        ); // The first response was lost.
         Assert.Equal(lost!.Value, again.Open.Op);
-        // the server that it was sent to was lost
+        // The client opens the file again because its data server failed.
         var reopened = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, T + "/f2", 700, true, null), 3));
         Assert.IsType<FstProtocol.Committed>(_eos.Commit(reopened, 700));
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/f3", 3, 1));
@@ -252,7 +252,7 @@ public sealed class QuotaTests
         Assert.Equal(Errno.Invalid, Refusal("quota", "rm", [], "u=5", "v=", $"p={T}"));
         Say("quota", "rm", [], "u=5", $"p={T}");
         Assert.Equal(Errno.Invalid, Refusal("quota", "rm", [], "u=5", $"p={T}"));
-        Assert.Equal(Errno.QuotaExceeded, Put(T + "/f", 5, 1)); // still a node
+        Assert.Equal(Errno.QuotaExceeded, Put(T + "/f", 5, 1)); // The directory is still a quota node.
     }
 
     [Fact]
@@ -323,11 +323,11 @@ public sealed class QuotaTests
             .Select(o => o.Split('=', 2))
             .ToImmutableSortedDictionary(o => o[0], o => o[1], StringComparer.Ordinal);
         var answer = _eos.Do(h => new Administer(h, noun, verb, [.. args], named), uid);
-        _eos.ForgetWays(); // so that the next request sees what was changed
+        _eos.ForgetWays(); // Clears the path cache so that the next request sees the change.
         return answer;
     }
 
-    /// <summary>An upload: null if it was stored, else why not.</summary>
+    /// <summary>Uploads a file and returns the error, or null if the file was stored.</summary>
     private Errno? Put(string path, uint uid, ulong size)
     {
         var answer = _eos.Do(h => new OpenWrite(h, path, size, true, null), uid);

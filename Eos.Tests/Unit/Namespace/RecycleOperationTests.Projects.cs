@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Bins of projects, and what empties them.</summary>
+/// <summary>Tests project recycle bins and the recycle bin cleaner.</summary>
 public partial class RecycleOperationTests
 {
     [Fact]
@@ -106,7 +106,7 @@ public partial class RecycleOperationTests
     }
 
     /// <summary>
-    /// Uid 13 removes his file; 5 may read the bin, 15 may write there, 3 is an administrator, 6 a stranger.
+    /// Uids 13 and 14 remove files; 5 may read the bin, 15 may write to it, 3 is an administrator and 6 has no access.
     /// </summary>
     [Fact]
     public void What_one_had_in_a_project_is_ones_own_in_its_bin_too()

@@ -136,7 +136,7 @@ public partial class RecycleOperationTests
         Assert.Equal(["b"], _eos.Ls("/eos/dev/d"));
     }
 
-    /// <summary>Scenario 99, second half: the project's quota of the bin's directory.</summary>
+    /// <summary>Covers the second half of scenario 99: the project quota on the bin's directory.</summary>
     [Fact]
     public void A_bin_without_quota_takes_nothing()
     {
@@ -204,7 +204,7 @@ public partial class RecycleOperationTests
             var purge = With(_eos.Head(3), "purge", "key", key);
             isCut = _eos.DoUntil(purge, messages) is null;
             for (var retries = 0; retries < 2 && _eos.Do(purge) is Unknown; retries++)
-                _eos.Now += TimeSpan.FromSeconds(10); // A retry after its timeout unseals a sub-directory.
+                _eos.Now += TimeSpan.FromSeconds(10); // A retry after the timeout unseals a subdirectory.
             Assert.Contains(counts, Assert.Single(Assert.IsType<Report>(_eos.Do(purge)).Lines));
             Assert.Equal(Errno.NoEntry, _eos.Refusal(h => With(h, "purge", "key", key), 3));
         }
@@ -283,8 +283,7 @@ public partial class RecycleOperationTests
     }
 
     /// <summary>
-    /// The client asks again with the same operation, because the answer was lost or the gateway: it is told what it
-    /// would have been told.
+    /// The client retries with the same operation id after a lost response or gateway, and must get the same result.
     /// </summary>
     [Theory]
     [InlineData(false)]
@@ -306,7 +305,7 @@ public partial class RecycleOperationTests
             _eos.DoUntil(request, cut);
             _eos.Heal();
             if (_eos.Do(request) is Refused { Why: Errno.Busy })
-                request = With(_eos.Head(3), "restore", "versions", "", key); // it was given up while nobody asked
+                request = With(_eos.Head(3), "restore", "versions", "", key); // The first restore was aborted.
             for (var again = 0; again < 2; again++)
                 Assert.Equal(
                     [$"success: restored path=/eos/dev/d/{(tree ? "t" : "f")}"],

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Names that give an entry a role are Eos's alone, and stored ones give nobody more permissions.</summary>
+/// <summary>Tests that only Eos creates reserved names, and that existing ones grant no extra permissions.</summary>
 public sealed class ReservedNameTests
 {
     private const string D = "/eos/dev/group",

@@ -7,7 +7,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>The tape system hears `delete` once for each copy, when its last name is gone for good.</summary>
+/// <summary>
+/// Tests that the tape system gets one <c>delete</c> event per copy, when the file's last name is permanently removed.
+/// </summary>
 public sealed class TapeDeleteTests
 {
     private const string A = "/eos/dev/archive",

@@ -9,7 +9,7 @@ namespace Eos.Tests.Unit;
 
 public class TotalsRulesTests
 {
-    /// <summary>An event that is too large for the journal would end the directory.</summary>
+    /// <summary>An event that is too large for the journal would stop the directory.</summary>
     [Fact]
     public void Reports_of_very_many_children_are_stored_in_events_that_fit_into_the_journal()
     {

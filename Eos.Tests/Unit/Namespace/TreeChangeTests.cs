@@ -6,7 +6,9 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>chmod -r, chown -r, attr -r and acl -R: what they change, what they leave, and what they tell.</summary>
+/// <summary>
+/// Tests what <c>chmod -r</c>, <c>chown -r</c>, <c>attr -r</c> and <c>acl -R</c> change, skip and report.
+/// </summary>
 public class TreeChangeTests
 {
     private static readonly ImmutableSortedDictionary<string, string> None = ImmutableSortedDictionary<
@@ -39,7 +41,7 @@ public class TreeChangeTests
     }
 
     [Fact]
-    public void Owners_are_changed_of_directories_and_files_and_of_links_only_if_they_are_meant() // 31
+    public void Owners_are_changed_of_directories_and_files_and_of_links_only_if_they_are_meant() // scenario 31
     {
         Assert.Equal(
             (3ul, 4ul, 0ul),

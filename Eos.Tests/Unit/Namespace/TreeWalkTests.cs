@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Walks over trees in memory: what they find, in which order, and what they need for it.</summary>
+/// <summary>Tests the results, order and resource use of tree walks over an in-memory namespace.</summary>
 public class TreeWalkTests
 {
     private readonly NamespaceInMemory _eos = new();
@@ -44,7 +44,7 @@ public class TreeWalkTests
     {
         MakeTree("t", width: 60, depth: 1, files: 1);
         Find("t");
-        // where they live is not known: they count as one node
+        // Directories whose node is unknown count as one node.
         Assert.Equal(_eos.Settings.WalkWidthPerNode, _eos.MaxOpen);
         for (var node = 0; node < 20; node++)
             _eos.LivesOn(node, d => DirectorySharding.ShardOf(d, NamespaceInMemory.Shards) % 20 == node);
@@ -104,7 +104,7 @@ public class TreeWalkTests
         var all = Find("t");
         for (var i = 0; i < all.Count; i += 7)
             Assert.Equal(all.Skip(i + 1), Find("t", after: all[i].TrimEnd('/')));
-        Assert.Equal(all.SkipWhile(p => p != "t/0/f0"), Find("t", after: "t/0/9/9")); // it has vanished meanwhile
+        Assert.Equal(all.SkipWhile(p => p != "t/0/f0"), Find("t", after: "t/0/9/9")); // This path no longer exists.
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public class TreeWalkTests
         var answers = 0;
         _eos.Meanwhile = () =>
         {
-            if (++answers == 4) // its name has been read, it has not
+            if (++answers == 4) // The directory is listed but not yet read.
                 Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, "/eos/dev/t/3")));
         };
         var found = Find("t");

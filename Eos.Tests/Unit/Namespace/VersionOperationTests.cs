@@ -188,7 +188,7 @@ public class VersionOperationTests
     private static Administer Verb(Head head, params string[] args) =>
         new(head, "file", args[0], [.. args[1..]], NoOptions, 0);
 
-    /// <summary>The same request of another program.</summary>
+    /// <summary>Returns a copy of the request with a different application name.</summary>
     private static T By<T>(T request, string app)
         where T : IRequest =>
         request switch

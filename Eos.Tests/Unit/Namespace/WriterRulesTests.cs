@@ -6,7 +6,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Services yield to the update of a file, but not to that of the file whose name it has taken.</summary>
+/// <summary>Tests that an open update blocks services on its own file, but not on a replacement file.</summary>
 public sealed class WriterRulesTests
 {
     private static readonly DirectoryId Id = DirectoryModel.Id;

@@ -9,8 +9,7 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Unit;
 
 /// <summary>
-/// Whoever sets a layout that no new file could have at that moment hears why: how many nodes it takes, and how many
-/// there are.
+/// Tests the warning for a layout that cannot be placed, which gives the required and available node counts.
 /// </summary>
 public sealed class LayoutWarningTests
 {

@@ -10,7 +10,7 @@ using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What opens and sweeps cost does not grow with the filesystems.</summary>
+/// <summary>Tests that the cost of opens and sweeps does not grow with the number of filesystems.</summary>
 public sealed class ManyDisksTests
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
@@ -38,7 +38,7 @@ public sealed class ManyDisksTests
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (uint i = 1; i <= 20; i++)
             {
-                report(i); // with so many disks, each open meets another view
+                report(i); // With this many disks, the view changes between any two opens.
                 eos.Put($"/eos/dev/d/{i}");
                 report(i);
                 var read = Assert.IsType<Redirect>(eos.Do(h => new OpenRead(h, $"/eos/dev/d/{i}")));

@@ -4,7 +4,7 @@ using Eos.Scheduling;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Uploads to three nodes with two filesystems each, of which some are down.</summary>
+/// <summary>Tests upload placement on three nodes with two filesystems each, while some nodes are down.</summary>
 public sealed class UploadPlacementTests
 {
     [Theory]

@@ -53,7 +53,7 @@ public class ViewTests
     private static uint[] Readable(ViewState s) =>
         [.. ViewRules.Holders(s, [new FsId(1), new FsId(2), new FsId(3)], Now, Silence).Select(h => h.Fs.Value)];
 
-    /// <summary>Facts for new files are kept for a while, but neither a change nor a silence may be missed.</summary>
+    /// <summary>The placement cache must not hide a changed view or a filesystem report timeout.</summary>
     [Fact]
     public void Placement_hears_of_a_new_view_at_once_and_of_a_silent_filesystem_within_a_second()
     {
@@ -89,7 +89,7 @@ public class ViewTests
     [InlineData(0, 0, null)]
     [InlineData(30, 30, "its clock is 30.0 s ahead")]
     [InlineData(-3, -3.5, "its clock is 3.0 s behind")]
-    [InlineData(-0.1, -5, null)] // the second report was long on its way
+    [InlineData(-0.1, -5, null)] // The second report was delayed in transit.
     [InlineData(-5, -0.1, null)]
     public void A_clock_that_is_wrong_is_seen_by_two_reports(double first, double second, string? problem)
     {
@@ -162,12 +162,12 @@ public class ViewTests
         Assert.Empty(ViewRules.JustLost(lost, Now + Silence, Silence));
         Assert.Same(lost, lost.WithLost([new FsId(2)], Now + Silence));
         Assert.Equal(3, Writable(lost.WithLost([new FsId(2)], null)));
-        Assert.Equal(2, Writable(lost.Apply(Report(2), Now))); // an old one
+        Assert.Equal(2, Writable(lost.Apply(Report(2), Now))); // A stale report.
         Assert.Equal(3, Writable(lost.Apply(Report(2, 2), Now)));
         Assert.Equal(2, Writable(lost.Apply(Configured(("fs", "1#headroom", "5")))));
     }
 
-    /// <summary>Nobody asks the port of a filesystem of its own process whether it answers.</summary>
+    /// <summary>The port of a filesystem in the same process is never probed.</summary>
     [Fact]
     public void Filesystems_of_other_processes_are_told_apart()
     {

@@ -10,8 +10,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Unit.Raft;
 
 /// <summary>
-/// A member's rules with a real log on disk; the test is the actor, so that nothing is heard of the disk before it
-/// listens.
+/// Tests the Raft rules with a real log on disk. The test takes the role of the actor, so disk results are handled only
+/// when it runs a round.
 /// </summary>
 public sealed class EffectRunnerTests : IDisposable
 {
@@ -90,9 +90,7 @@ public sealed class EffectRunnerTests : IDisposable
         Assert.Single(_notes);
     }
 
-    /// <summary>
-    /// The lease ends while the value is in hand: only a quorum can say then that nobody leads since.
-    /// </summary>
+    /// <summary>The lease expires during the read, so a quorum must confirm that there is no newer leader.</summary>
     [Fact]
     public async Task A_value_that_was_read_under_a_lease_is_not_given_after_its_end()
     {
@@ -159,7 +157,7 @@ public sealed class EffectRunnerTests : IDisposable
         _runner.Outbox.Post((_, message) => _sent.Add(message));
     }
 
-    /// <summary>Listens until something of that kind has been sent.</summary>
+    /// <summary>Runs rounds until a message of type <c>T</c> has been sent, and returns the latest one.</summary>
     private async Task<T> Said<T>()
         where T : IPeerMessage
     {

@@ -5,9 +5,7 @@ using static Eos.Tests.Support.Raft.OneMember;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>
-/// Rules of elections that keep a group at work and not safe, so that no film notices when they are missing.
-/// </summary>
+/// <summary>Tests election rules that affect only liveness, not safety, so the simulations do not cover them.</summary>
 public sealed class ElectionRulesTests
 {
     private readonly OneMember _member = new();
@@ -34,7 +32,7 @@ public sealed class ElectionRulesTests
     }
 
     /// <summary>
-    /// It waits a whole election time, for those that can lead; the votes that it has do not elect it any more.
+    /// The candidate waits a full election timeout so that another member can win, and ignores further votes.
     /// </summary>
     [Fact]
     public void Who_is_vetoed_gives_up()
@@ -62,9 +60,7 @@ public sealed class ElectionRulesTests
         Assert.Equal(RoleKind.Leader, _member.State.Role);
     }
 
-    /// <summary>
-    /// Its followers still refuse challengers, so it does: one that only it would elect must not raise the term.
-    /// </summary>
+    /// <summary>A candidate that only the former leader would vote for must not be able to raise the term.</summary>
     [Fact]
     public void A_deposed_leader_refuses_challengers_for_as_long_as_its_followers_do()
     {

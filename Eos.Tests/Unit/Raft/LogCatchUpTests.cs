@@ -5,7 +5,7 @@ using static Eos.Tests.Support.Raft.OneMember;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>A follower that is behind the entries in the leader's memory gets the others from its disk.</summary>
+/// <summary>Tests that a lagging follower receives older entries from the leader's log on disk.</summary>
 public sealed class LogCatchUpTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>How much of a log is kept behind a snapshot, in bytes.</summary>
+/// <summary>Tests the size-based retention of log entries before a snapshot.</summary>
 public sealed class LogKeepTests
 {
     [Fact]

@@ -2,7 +2,7 @@ using Eos.Raft;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>What members remember of each other's files.</summary>
+/// <summary>Tests the record that each member keeps of the persisted state of its peers.</summary>
 public class MemberTraceTests
 {
     private static readonly MemberId Member = new("host1:2552");

@@ -4,7 +4,7 @@ using static Eos.Tests.Support.Raft.OneMember;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>Which changes of the membership a leader takes.</summary>
+/// <summary>Tests which membership changes a leader accepts.</summary>
 public sealed class MembersTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>A snapshot over a link of simulated time, with a leader whose rules ask again after each answer.</summary>
+/// <summary>Tests snapshot transfer on a simulated link, with more chunks requested after each reply.</summary>
 public sealed class PieceWindowTests
 {
     private const double Megabyte = 1_000_000;

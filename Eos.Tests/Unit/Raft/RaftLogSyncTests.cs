@@ -6,7 +6,7 @@ using static Eos.Tests.Support.RaftLogs;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>A log whose disk does not sync for a while.</summary>
+/// <summary>Tests the Raft log on a disk where fsync fails temporarily.</summary>
 public sealed class RaftLogSyncTests : IDisposable
 {
     private static readonly Func<RaftLog, Task>[] Steps =

@@ -253,8 +253,8 @@ public sealed class RaftLogTests : IDisposable
     }
 
     /// <summary>
-    /// The next text that the log's connection has not seen yet fails, as a read may on a disk that stumbles; it goes
-    /// on with a connection of its own.
+    /// Makes new SQL statements fail on the log's connection, like a transient read error. The log recovers by
+    /// reconnecting.
     /// </summary>
     private static void RefuseNewStatements(RaftLog log)
     {

@@ -46,7 +46,7 @@ public class RaftStartTests
         Assert.Equal(RoleKind.Follower, RaftStep.Next(Start(Log(0, 0), At(0, 0)), new Tick(now)).State.Role);
     }
 
-    /// <summary>No lease rests on a member that has never known a term.</summary>
+    /// <summary>No leader lease can depend on a member that has never had a term.</summary>
     [Fact]
     public void Founders_elect_their_first_leader_at_once_and_those_that_start_again_wait()
     {

@@ -5,7 +5,7 @@ using static Eos.Tests.Support.Raft.OneMember;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>A member that has lost its state and kept its log.</summary>
+/// <summary>Tests a member that has lost its state database but still has its log.</summary>
 public sealed class RebuildRulesTests
 {
     private static readonly Term First = new(1);
@@ -62,7 +62,7 @@ public sealed class RebuildRulesTests
 
     private static LogPosition At(ulong index) => new(First, new LogIndex(index));
 
-    /// <summary>Its log has the entries 21 to 30.</summary>
+    /// <summary>Discards the member's state and leaves entries 21 to 30 in its log.</summary>
     private void LoseState()
     {
         _member.Follows(Second, First, LogPosition.Start, entries: 30, committed: new LogIndex(30));

@@ -5,7 +5,7 @@ using static Eos.Tests.Support.Raft.OneMember;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>What a leader's log keeps behind the snapshot, and for whom.</summary>
+/// <summary>Tests which entries before its snapshot a leader retains for its followers.</summary>
 public sealed class SnapshotRulesTests
 {
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
@@ -45,7 +45,7 @@ public sealed class SnapshotRulesTests
         Assert.Equal(10ul, _member.Last - _member.State.Log.Base.Index);
     }
 
-    /// <summary>As one whose disk refuses: it takes no entries and answers every heartbeat.</summary>
+    /// <summary>Simulates a follower with a failing disk, which replies to heartbeats but stores no entries.</summary>
     [Fact]
     public void The_log_stays_bounded_with_a_follower_that_answers_and_takes_nothing()
     {
@@ -84,7 +84,7 @@ public sealed class SnapshotRulesTests
         Assert.True(_member.State.Log.Base.Index <= idle);
     }
 
-    /// <summary>Or it would need the next snapshot when it has this one, for ever.</summary>
+    /// <summary>Otherwise the follower would need another snapshot after each one that it installs.</summary>
     [Fact]
     public void The_entries_after_a_snapshot_that_is_being_sent_are_kept()
     {
@@ -118,8 +118,8 @@ public sealed class SnapshotRulesTests
     }
 
     /// <summary>
-    /// While the state takes a snapshot in, which may be long, another leader sends the entries and commits them; on
-    /// disk the log then begins after the snapshot.
+    /// During a slow snapshot install, another leader sends and commits the entries. The log on disk then begins after
+    /// the snapshot.
     /// </summary>
     [Fact]
     public void A_snapshot_that_is_in_use_only_when_more_is_committed_is_where_the_log_begins()

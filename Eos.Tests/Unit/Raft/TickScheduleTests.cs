@@ -5,7 +5,7 @@ using static Eos.Tests.Support.Raft.OneMember;
 
 namespace Eos.Tests.Unit.Raft;
 
-/// <summary>The default timeouts apply: a heartbeat of 250 ms, and elections after 1 to 1.5 s.</summary>
+/// <summary>Tests ticks with the default timeouts: a 250 ms heartbeat and elections after 1 to 1.5 s.</summary>
 public sealed class TickScheduleTests
 {
     private readonly OneMember _member = new();
@@ -90,7 +90,7 @@ public sealed class TickScheduleTests
         _member.Do(now => new Tick(now));
     }
 
-    /// <summary>Fires timers until a tick has the expected result, and returns their number.</summary>
+    /// <summary>Fires timers until a tick has the expected result, and returns the number of timers fired.</summary>
     private int WakeUntil(Func<IReadOnlyList<Effect>, bool> isDone)
     {
         for (var wakeUps = 1; wakeUps <= 20; wakeUps++)

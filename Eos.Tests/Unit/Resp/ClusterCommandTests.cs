@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>CLUSTER in the shapes of Redis 7.</summary>
+/// <summary>Tests that CLUSTER commands reply in the formats of Redis 7.</summary>
 public class ClusterCommandTests
 {
     private static readonly ClusterView Group = new(

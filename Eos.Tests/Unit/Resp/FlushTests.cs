@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>FLUSHALL through the endpoint: in parts, so that others are served meanwhile.</summary>
+/// <summary>Tests that the endpoint runs FLUSHALL in batches, so that other clients are served in between.</summary>
 public class FlushTests
 {
     private const int Keys = 100_000;
@@ -29,7 +29,7 @@ public class FlushTests
         Assert.Equal(":1", await other.ReadAsync());
         Assert.Equal("+OK", await client.ReadAsync());
         Assert.Equal("+OK", await client.ReadAsync());
-        Assert.Equal("[$after]", await client.AskAsync("keys *")); // z was there when a later part came to it
+        Assert.Equal("[$after]", await client.AskAsync("keys *")); // A later batch removed z.
         Assert.InRange(endpoint.Group.Entries.Count - before, Keys / 1000, Keys / 1000 + 3);
     }
 

@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Unit.Resp;
 
 /// <summary>
-/// What clients can make the endpoint hold. Beside no other test: what is measured is the memory of this process.
+/// Tests how much memory clients can make the endpoint hold. Runs alone because it measures the whole process.
 /// </summary>
 [Collection(AloneCollection.Name)]
 public class HeldMemoryTests

@@ -93,7 +93,7 @@ public class PubSubTests
         Assert.Equal("+PONG", await other.AskAsync("ping"));
     }
 
-    /// <summary>The client has its answer before the server knows that it is on its way.</summary>
+    /// <summary>The client receives the reply before the server's flush has completed.</summary>
     [Fact]
     public async Task Where_to_go_is_said_also_when_it_comes_while_an_answer_is_being_sent()
     {
@@ -110,7 +110,7 @@ public class PubSubTests
         );
         var running = connection.RunAsync();
         await asked.Writer.WriteAsync("PING\r\n"u8.ToArray());
-        var pong = await answered.Reader.ReadAsync(); // nothing more is sent before this is taken
+        var pong = await answered.Reader.ReadAsync(); // The server blocks until this reply is consumed.
         Assert.Equal("+PONG\r\n", Encoding.ASCII.GetString(pong.Buffer));
         connection.Dismiss("MOVED 0 10.0.0.1:7777");
         answered.Reader.AdvanceTo(pong.Buffer.End);

@@ -3,8 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Unit.Resp;
 
 /// <summary>
-/// What the endpoint holds of replies, transactions and channels is bounded, and those who do not read hurt themselves
-/// only.
+/// Tests the memory limits for replies, transactions and channels, and that a client that does not read affects only
+/// itself.
 /// </summary>
 public class ReplyBoundTests
 {
@@ -25,7 +25,8 @@ public class ReplyBoundTests
                 + "SET after 1\r\nGET after\r\n"
         );
         await Eventually.True(() => endpoint.Server.BacklogBytes > 1 << 20, "replies wait");
-        Assert.InRange(await WatchAsync(endpoint, other), 1 << 20, 7 << 20); // backlog-bytes, one query, and requests
+        // backlog-bytes, plus one query and the requests
+        Assert.InRange(await WatchAsync(endpoint, other), 1 << 20, 7 << 20);
         for (var i = 0; i < 3 * Values; i++)
             Assert.True(
                 (await slow.ReadAsync()).StartsWith($"$k{i % Values}/", StringComparison.Ordinal),
@@ -50,7 +51,7 @@ public class ReplyBoundTests
                 string.Concat(Enumerable.Range(0, Values).Select(i => $"GET k{i}\r\n")) + $"MGET {keys}\r\nPING\r\n"
             );
         await Eventually.True(() => endpoint.Server.BacklogBytes > 16 << 20, "replies of many wait");
-        // backlog-total, and one value for each
+        // The limit is backlog-total plus one value for each client.
         Assert.InRange(await WatchAsync(endpoint, other), 16 << 20, (32 << 20) + (20 << 20) + (4 << 20));
         foreach (var client in slow)
             await ReadAllAsync(client);
@@ -196,7 +197,7 @@ public class ReplyBoundTests
             if (await client.AskAsync($"set b {value}") != "+QUEUED")
                 refused++;
         }
-        Assert.Equal(3, refused); // a quarter of the whole is 8 MiB
+        Assert.Equal(3, refused); // The limit is 8 MiB, a quarter of backlog-total.
         await Eventually.True(() => endpoint.Server.BacklogBytes < 8 << 20, "what is refused is not kept");
         Assert.Equal("+OK", await clients[0].AskAsync("discard"));
         Assert.Equal("-EXECABORT Transaction discarded because of previous errors.", await clients[9].AskAsync("exec"));
@@ -227,7 +228,7 @@ public class ReplyBoundTests
         await Eventually.True(() => endpoint.Server.BacklogBytes == 0, "all is given back");
     }
 
-    /// <summary>A value of 1 MiB that says whose it is.</summary>
+    /// <summary>Returns a 1 MiB value that starts with its key.</summary>
     private static string Value(int key) => $"k{key}/".PadRight(1 << 20, 'x');
 
     private static async Task FillAsync(RespClient client)
@@ -239,7 +240,7 @@ public class ReplyBoundTests
         }
     }
 
-    /// <summary>The most that the endpoint held while another client was served a few hundred times.</summary>
+    /// <summary>Runs 400 commands on another client and returns the endpoint's peak backlog, in bytes.</summary>
     private static async Task<long> WatchAsync(RespDouble endpoint, RespClient other)
     {
         var max = 0L;

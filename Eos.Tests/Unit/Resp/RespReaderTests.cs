@@ -9,7 +9,7 @@ public class RespReaderTests
 {
     private static readonly RespLimits Limits = new(1 << 20, 100, 2 << 20, 1024, 4 << 20);
 
-    /// <summary>All commands in the text, each as its words with a bar between.</summary>
+    /// <summary>Parses all commands in the text and returns each with its arguments joined by <c>|</c>.</summary>
     private static string[] Read(string text, RespLimits? limits = null)
     {
         var reader = new RespReader(limits ?? Limits);

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>The endpoint before a group in memory: what each connection command answers, and in which order.</summary>
+/// <summary>Tests the replies of the RESP endpoint and their order, with an in-memory Raft group.</summary>
 public class RespServerTests
 {
     [Fact]

@@ -7,7 +7,6 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Resp;
 
-/// <summary>The endpoint with TLS.</summary>
 public sealed class RespTlsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -44,7 +43,7 @@ public sealed class RespTlsTests : IDisposable
         await plain.SendAsync(RespClient.Command("ping"));
         while (await plain.ReadAsync() != "<closed>")
         {
-            // an alert of TLS may come first
+            // A TLS alert may arrive before the connection closes.
         }
         Assert.True(await silent.IsClosedAsync());
         await using var healthy = await ConnectAsync(endpoint.Server.Port);

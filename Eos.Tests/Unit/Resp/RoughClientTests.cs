@@ -4,8 +4,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Unit.Resp;
 
 /// <summary>
-/// Clients that send nonsense, halves, too much, or do not read: only their own connection suffers, and memory stays
-/// bounded.
+/// Tests that a client that sends malformed, partial or excessive input, or does not read, affects only its own
+/// connection and uses bounded memory.
 /// </summary>
 public class RoughClientTests
 {
@@ -77,7 +77,7 @@ public class RoughClientTests
             }
             catch (System.Net.Sockets.SocketException)
             {
-                // the server has had enough of it
+                // The server has already closed the connection.
             }
             if (seed % 50 == 0)
                 Assert.Equal("+PONG", await healthy.AskAsync("ping"));

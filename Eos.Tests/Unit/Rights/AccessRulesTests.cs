@@ -7,7 +7,7 @@ using Eos.Namespace;
 namespace Eos.Tests.Unit.Rights;
 
 /// <summary>
-/// A directory of user 2 with a file of user 2 and one of user 7; mode 0700 where nothing else is said.
+/// Tests permission checks on a directory that is owned by user 5 and has mode 0700 unless stated otherwise.
 /// </summary>
 public class AccessRulesTests
 {
@@ -87,7 +87,7 @@ public class AccessRulesTests
     public void Rules_add_to_the_bits_and_denials_take_from_both()
     {
         Assert.True(May(Ann, Directory("u:7:rx"), Intent.Read));
-        Assert.True(May(Ann, Directory("u:7:rw"), Intent.Read, File(5))); // r includes entering
+        Assert.True(May(Ann, Directory("u:7:rw"), Intent.Read, File(5))); // The r flag implies traversal.
         Assert.False(May(Ann, Directory("u:7:w"), Intent.Read));
         Assert.True(May(Ann, Directory("u:7:w"), Intent.Create));
         Assert.False(May(Ann, Directory("u:7:rx"), Intent.Create));
@@ -141,7 +141,7 @@ public class AccessRulesTests
         Assert.True(May(Ann, directory, Intent.Create));
         Assert.False(May(Ann, directory, Intent.Update, File(7)));
         Assert.False(May(Ann, directory, Intent.Delete, File(7)));
-        Assert.False(May(Owner, Directory("u:5:wo"), Intent.Update, File(5))); // whatever the bits say
+        Assert.False(May(Owner, Directory("u:5:wo"), Intent.Update, File(5))); // Regardless of the mode bits.
         Assert.True(May(Ann, Directory("u:7:rwox,z:w"), Intent.Update, File(5)));
         Assert.True(May(Ann, Directory("u:7:rwox+d"), Intent.Delete, File(5)));
     }
@@ -179,7 +179,7 @@ public class AccessRulesTests
         Assert.True(May(Ann, Directory("u:7:rw"), Intent.Read, File(5, "u:8:rw")));
         Assert.False(
             May(Ann, Directory(user: "u:7:rw", evaluates: true), Intent.Read, File(5, user: "u:8:r", evaluates: true))
-        ); // the file's in place of the directory's
+        ); // The file's user ACL replaces the directory's.
         Assert.True(
             May(Bob, Directory(user: "u:7:rw", evaluates: true), Intent.Read, File(5, user: "u:8:r", evaluates: true))
         );

@@ -66,7 +66,7 @@ public class AclRightsTests
         Assert.True(Of("", "u:7:!w").Denies(AclFlags.Write));
     }
 
-    /// <summary>Rules are a set: order, and in which of the two system lists one stands, says nothing.</summary>
+    /// <summary>A rule has the same effect in the file's system ACL as in the directory's.</summary>
     [Fact]
     public void The_order_of_rules_says_nothing() => Seeds.ForAll(100, random =>
         {
@@ -77,7 +77,6 @@ public class AclRightsTests
             Assert.Equal(expected, Of(string.Join(',', rules[..cut]), "", string.Join(',', rules[cut..])));
         });
 
-    /// <summary>A grant more never takes a right away, a denial more never gives one.</summary>
     [Fact]
     public void More_grants_give_more_and_more_denials_less() => Seeds.ForAll(100, random =>
         {

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>A directory that is linked to another one has its rules too, as far as it has none of its own.</summary>
+/// <summary>Tests that a linked directory uses its target's attributes unless it sets them itself.</summary>
 public class AttributeLinkTests
 {
     private readonly NamespaceInMemory _eos = new();
@@ -42,7 +42,7 @@ public class AttributeLinkTests
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeDirectory(h, "/eos/dev/d/a", false, null), 9));
         Set("/eos/dev/rules", EntryAcl.SysKey, "u:9:rwx");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/a", false, null), 9);
-        _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/a/b", false, null), 9); // linked as well: it has inherited that
+        _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/a/b", false, null), 9); // The subdirectory inherited the link.
         _eos.Put("/eos/dev/d/a/f", 9);
         _eos.Must(h => new TouchFile(h, "/eos/dev/d/a/g", false, false), 9);
         _eos.Must(h => new MakeLink(h, "/eos/dev/d/a/l", "f", false), 9);
@@ -110,7 +110,7 @@ public class AttributeLinkTests
         _eos.Put("/eos/dev/d/f", 7, 11);
     }
 
-    /// <summary>A ring of links, and a directory below itself.</summary>
+    /// <summary>Covers a cycle of links and a link to a subdirectory.</summary>
     [Fact]
     public void Links_of_links_are_not_followed()
     {

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Who gets a link to the console, and how long link and session count.</summary>
+/// <summary>Tests which users can get a console login link, and how long links and sessions are valid.</summary>
 public sealed class ConsoleLoginTests
 {
     private const uint Owner = RightsWorld.Owner,
@@ -128,7 +128,7 @@ public sealed class ConsoleLoginTests
 
     private Head With(string login) => Logins.AtEndpoint(_world, Claim.Nobody with { Login = login });
 
-    /// <summary>Null: the login is refused.</summary>
+    /// <summary>Returns the uid that the login maps to, or null if the login is rejected.</summary>
     private uint? UidOf(string login)
     {
         var facts = _world.Eos.Facts;

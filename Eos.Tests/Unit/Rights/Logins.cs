@@ -5,13 +5,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Requests as the ports send them for each way of login, with the rules that make a user of it.</summary>
+/// <summary>Builds request headers and identity mappings for each authentication method.</summary>
 internal static class Logins
 {
     private const string Issuer = "https://issuer.example.org";
     private const uint Group = 77;
 
-    /// <summary>The ways that give all rights of their user.</summary>
+    /// <summary>The authentication methods that grant all of the user's permissions.</summary>
     public static readonly string[] Whole = ["https", "gsi", "voms", "krb5", "s3", "password"];
 
     public static Head By(string way, RightsWorld world, uint uid) =>
@@ -25,15 +25,15 @@ internal static class Logins
             _ => WithPassword(world, uid),
         };
 
-    /// <summary>With all activities.</summary>
+    /// <summary>Returns a request header with a macaroon that allows all activities on the path.</summary>
     public static Head WithMacaroon(RightsWorld world, uint uid, string path) =>
         AtEndpoint(world, Claim.Nobody with { Token = Macaroon(world, uid, path) });
 
-    /// <summary>With all scopes.</summary>
+    /// <summary>Returns a request header with an OAuth2 token that has read and modify scopes for the path.</summary>
     public static Head WithIssuersToken(RightsWorld world, uint uid, string path) =>
         WithScopes(world, uid, $"storage.read:{path["/eos".Length..]} storage.modify:{path["/eos".Length..]}");
 
-    /// <param name="scope">Its paths begin at `/eos`.</param>
+    /// <summary>Returns a request header with an OAuth2 token whose scopes are relative to <c>/eos</c>.</summary>
     public static Head WithScopes(RightsWorld world, uint uid, string scope)
     {
         var token = new Endorsement("")

@@ -3,43 +3,43 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>One line of the table of rights: what is asked for, and who may have it done.</summary>
-/// <param name="Command">As a user types it. D is a directory, F a file in it, T another directory.</param>
-/// <param name="Ask">An example, in a <see cref="RightsWorld"/>.</param>
+/// <summary>One row of the permission table: a request and the callers that are allowed to run it.</summary>
+/// <param name="Command">The command line. D is a directory, F a file in D, T another directory.</param>
+/// <param name="Ask">Creates a sample request in a <see cref="RightsWorld"/>.</param>
 public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest> Ask)
 {
     /// <summary>
-    /// Flags of a rule that are enough in the directory that has the name, or is meant; null: no rule is.
+    /// The ACL flags that suffice on the directory or on the entry's parent, or null if no ACL grants the operation.
     /// </summary>
     public string? Here { get; init; }
 
-    /// <summary>Flags of a rule that are needed in the directory where it goes; empty: there is none.</summary>
+    /// <summary>The ACL flags required on the destination directory; empty if there is no destination.</summary>
     public string There { get; init; } = "";
 
-    /// <summary>The owner of the directories and of what is in them, whose mode lets him do all.</summary>
+    /// <summary>Whether the operation is allowed for the owner of all entries, who has mode rwx.</summary>
     public bool Owner { get; init; } = true;
 
-    /// <summary>Users with uid 3 or gid 4.</summary>
+    /// <summary>Whether the operation is allowed for users with uid 3 or gid 4.</summary>
     public bool Admin { get; init; }
 
     public bool Sudoer { get; init; }
 
-    /// <summary>The bearer of a token for the directories.</summary>
+    /// <summary>Whether the operation is allowed with a token for the directories.</summary>
     public bool Token { get; init; } = true;
 
-    /// <summary>The same where the token has `--tree`.</summary>
+    /// <summary>Whether the operation is allowed with a token that was issued with <c>--tree</c>.</summary>
     public bool Tree { get; init; } = true;
 
-    /// <summary>Everybody: nothing is refused.</summary>
+    /// <summary>Whether the operation is allowed for everyone.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>What others are told.</summary>
+    /// <summary>The error returned to callers without permission.</summary>
     public Errno Refused { get; init; } = Errno.NotPermitted;
 
-    /// <summary>What those are told who may do a part of it, or not even enter.</summary>
+    /// <summary>An alternative error for callers with partial permissions or no traversal permission.</summary>
     public Errno? Also { get; init; }
 
-    /// <summary>Whether somebody of the directory's group may, by the mode.</summary>
+    /// <summary>Whether the mode bits allow the operation for members of the directory's group.</summary>
     public bool Group => IsOpen || (Here is { } here && (here + There).All("rwx".Contains));
 
     public static Operation RootOnly(string command, Func<RightsWorld, Head, IRequest> ask) =>
@@ -58,7 +58,7 @@ public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest>
             Sudoer = true,
         };
 
-    /// <summary>The line of the table.</summary>
+    /// <summary>The operation formatted as a row of the Markdown table.</summary>
     public string Line =>
         string.Join(
             " | ",

@@ -9,8 +9,8 @@ using static Eos.Tests.Unit.Rights.RightsWorld;
 namespace Eos.Tests.Unit.Rights;
 
 /// <summary>
-/// The table of rights: all that a gateway can be asked for about paths. <see cref="RightsTableTests"/> tries each
-/// line, and wants one for each request.
+/// The permission table of all gateway requests on paths. <see cref="RightsTableTests"/> runs every row and requires a
+/// row for each request type.
 /// </summary>
 public static class Operations
 {

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Unit.Rights;
 
 /// <summary>
-/// chmod, chown, acl and attr by path, through the gateway; the numbers are those of Eos.Tests/Scenarios.
+/// Tests chmod, chown, acl and attr through the gateway. Scenario numbers refer to Eos.Tests/Scenarios.
 /// </summary>
 public class OwnershipOperationTests
 {
@@ -75,7 +75,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Rules_have_names_for_people_and_numbers_where_they_are_kept() // 64, 66
+    public void Rules_have_names_for_people_and_numbers_where_they_are_kept() // Scenarios 64, 66
     {
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new EditAcl(h, "/none", "u:daemon=!x", null, null)));
         Acl("/eos/dev/d", "u:daemon=!x");
@@ -100,7 +100,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Files_in_a_closed_directory_are_opened_by_rules() // 67, 77
+    public void Files_in_a_closed_directory_are_opened_by_rules() // Scenarios 67, 77
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/d", "2", "2", false));
         Chmod("/eos/dev/d", "700");
@@ -116,7 +116,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Removal_and_change_can_be_denied() // 69, 71, 74
+    public void Removal_and_change_can_be_denied() // Scenarios 69, 71, 74
     {
         Chmod("/eos/dev/d", "700");
         Acl("/eos/dev/d", "u:nobody:rwx!d");
@@ -133,7 +133,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Owners_rules_need_the_systems_word() // 72
+    public void Owners_rules_need_the_systems_word() // Scenario 72
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/d", "ann", "", false));
         Chmod("/eos/dev/d", "700");
@@ -149,7 +149,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Edits_at_the_same_time_lose_nothing() // 81
+    public void Edits_at_the_same_time_lose_nothing() // Scenario 81
     {
         var heads = Enumerable
             .Range(0, 8)
@@ -158,7 +158,7 @@ public class OwnershipOperationTests
         foreach (var edit in heads)
             Assert.IsType<Done>(_eos.Do(edit));
         foreach (var edit in heads)
-            Assert.IsType<Done>(_eos.Do(edit)); // each asked twice, as by a client that heard nothing
+            Assert.IsType<Done>(_eos.Do(edit)); // Simulates a retry after a lost response.
         Assert.Equal(
             string.Join(',', Enumerable.Range(0, 8).Select(i => $"u:{10000 + i}:rwx")),
             Directory().Attributes["sys.acl"]
@@ -166,7 +166,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Attributes_of_files_are_set_read_and_taken_away() // 46, 47
+    public void Attributes_of_files_are_set_read_and_taken_away() // Scenarios 46, 47
     {
         Set("/eos/dev/d/f", ("user.x", "value\"quote"), ("user.y", "v1&v2"));
         Assert.Equal(
@@ -183,7 +183,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void System_attributes_are_shown_to_those_who_may_change_them() // 44
+    public void System_attributes_are_shown_to_those_who_may_change_them() // Scenario 44
     {
         Set("/eos/dev/d", ("sys.forced.space", "default"), ("user.tag", "t"));
         Assert.Equal(["sys.eos.btime", "sys.forced.space", "user.tag"], Attributes("/eos/dev/d").Keys);
@@ -230,7 +230,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Who_is_named_makes_directories_as_the_owner_of_the_parent() // 54
+    public void Who_is_named_makes_directories_as_the_owner_of_the_parent() // Scenario 54
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/d", "ann", "zp", false));
         Set("/eos/dev/d", ("sys.owner.auth", "sss:nobody-no-such-user"));

@@ -8,7 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Mode, owner and attributes of a directory of user 5 and of its files.</summary>
+/// <summary>Tests changes to the mode, owner and attributes of a directory owned by user 5, and of its files.</summary>
 public class OwnershipRulesTests
 {
     private static readonly Caller Ann = new(7, 7);

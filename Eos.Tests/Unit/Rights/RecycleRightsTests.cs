@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>The recycle bin moves entries as root, so it must check the caller's rights itself.</summary>
+/// <summary>Tests that the recycle bin, which moves entries as root, checks the caller's permissions.</summary>
 public sealed class RecycleRightsTests
 {
     private const string Home = "/eos/dev/home";

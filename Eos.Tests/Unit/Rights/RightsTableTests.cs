@@ -9,7 +9,7 @@ using static Eos.Tests.Unit.Rights.RightsWorld;
 namespace Eos.Tests.Unit.Rights;
 
 /// <summary>
-/// Who may what: callers of every kind try each line of the table; nothing has changed after a refusal.
+/// Runs each row of the permission table as every kind of caller, and checks that a denied request changes nothing.
 /// </summary>
 public sealed class RightsTableTests
 {
@@ -18,7 +18,7 @@ public sealed class RightsTableTests
     private const string Begin = "<!-- begin of the table -->\n",
         End = "<!-- end of the table -->\n";
 
-    /// <summary>Commands that everybody may give, and that say more or less depending on who asks.</summary>
+    /// <summary>The commands that everyone can run, each with a note on how it depends on the caller.</summary>
     private static readonly Dictionary<string, string> ForEverybody = new()
     {
         ["console link"] = "requires [authentication](console.md), but not by token or password",
@@ -55,7 +55,7 @@ public sealed class RightsTableTests
         ["whoami"] = "",
     };
 
-    /// <summary>What owners may do, and no activity or scope allows.</summary>
+    /// <summary>The commands that owners can run, but that no macaroon activity or token scope allows.</summary>
     private static readonly string[] ClosedToScopes =
     [
         "link(2) F",
@@ -88,7 +88,7 @@ public sealed class RightsTableTests
         Assert.Equal(untold.Order(StringComparer.Ordinal), ForEverybody.Keys.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>`EOS_ACCEPT=1 dotnet test --filter RightsTable` writes it again.</summary>
+    /// <summary>Run <c>EOS_ACCEPT=1 dotnet test --filter RightsTable</c> to regenerate the table in the page.</summary>
     [Fact]
     public void The_page_says_what_is_tried()
     {
@@ -117,7 +117,7 @@ public sealed class RightsTableTests
             {
                 var verbs = string.Join(", ", noun.Select(v => v.Verb).Order(StringComparer.Ordinal));
                 if (verbs.StartsWith(", ", StringComparison.Ordinal))
-                    verbs = $"[{verbs[2..]}]"; // The noun is a command without a verb too.
+                    verbs = $"[{verbs[2..]}]"; // The noun is also a command without a verb.
                 yield return $"| `{$"{noun.Key} {verbs}".TrimEnd()}` | {who} |";
             }
         }
@@ -233,11 +233,11 @@ public sealed class RightsTableTests
         }
     }
 
-    /// <summary>Any flag that lets somebody into a directory is as good as x.</summary>
+    /// <summary>Returns all other flags. For <c>x</c>, also omits r and w, which imply traversal.</summary>
     private static string Without(char flag) =>
         new([.. Flags.Where(f => f != flag && (flag != 'x' || f is not ('r' or 'w')))]);
 
-    /// <param name="other">Another errno that a refusal may have.</param>
+    /// <param name="other">An additional errno that is accepted when the operation is denied.</param>
     private static void Try(
         Operation operation,
         bool may,
@@ -259,7 +259,8 @@ public sealed class RightsTableTests
         var why = answer switch
         {
             Refused refused => refused.Why,
-            TreeDone { Faults: > 0 } done when request is not CheckNamespace => done.First, // that looks for faults
+            // `ns check` reports faults even when it is allowed.
+            TreeDone { Faults: > 0 } done when request is not CheckNamespace => done.First,
             _ => Errno.None,
         };
         if (may)

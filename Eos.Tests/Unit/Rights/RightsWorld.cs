@@ -9,10 +9,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Two directories of one user with all that operations are tried on, and callers of every kind.</summary>
+/// <summary>A permission test fixture: two populated directories of one user, and all kinds of callers.</summary>
 public sealed class RightsWorld
 {
-    /// <summary>T is a quota node, and linked to a directory that is open to all.</summary>
+    /// <summary>The test directories. T is a quota node with an attribute link to Model (mode 0777).</summary>
     public const string D = "/eos/dev/d",
         T = "/eos/dev/t",
         Model = "/eos/dev/model";
@@ -22,9 +22,9 @@ public sealed class RightsWorld
         Admin = 3;
     private const uint Group = 50;
 
-    /// <param name="here">Flags that a rule gives the stranger in D; empty: there is no rule.</param>
-    /// <param name="there">The same in T.</param>
-    /// <param name="mode">Of both directories and those below.</param>
+    /// <param name="here">The ACL flags of the <c>Stranger</c> user on D, or empty for no ACL.</param>
+    /// <param name="there">The ACL flags of that user on T.</param>
+    /// <param name="mode">The mode of D, T and their subdirectories.</param>
     public RightsWorld(string here = "", string there = "", uint mode = 0x1c0)
     {
         Eos.AddFilesystem(2);
@@ -55,7 +55,7 @@ public sealed class RightsWorld
         }
         Eos.Must(h => new TagPlace(h, $"{D}/two", Other("two"), PlaceTag.Add));
         Version = Eos.Ls($"{D}/{HiddenNames.VersionsOf("f")}").Single();
-        // a directory begins its life when it is first asked
+        // Query every directory, because a directory is initialized by its first request.
         foreach (
             var (path, _) in Eos.Tree("", DirectoryId.Root).Where(e => e.IsDirectory && e.Path.Length > 0).ToList()
         )
@@ -66,10 +66,10 @@ public sealed class RightsWorld
 
     public NamespaceInMemory Eos { get; } = new();
 
-    /// <summary>The name of the version that f has.</summary>
+    /// <summary>The name of the only version of D/f.</summary>
     public string Version { get; }
 
-    /// <summary>The filesystem that has a file of D, and one that has not.</summary>
+    /// <summary>Returns a filesystem that stores (Holder) or lacks (Other) the named file in D.</summary>
     public FsId Holder(string name) =>
         Assert.IsType<FileInformation>(Eos.Do(h => new Inform(h, $"{D}/{name}"))).File.Content.Locations[0];
 
@@ -78,14 +78,14 @@ public sealed class RightsWorld
 
     public Head As(uint uid) => Eos.Head(uid);
 
-    /// <summary>A user of the group that both directories have.</summary>
+    /// <summary>Returns a request header for a member of the group that owns both directories.</summary>
     public Head OfGroup()
     {
         var head = Eos.Head(8);
         return head with { Claim = head.Claim with { Gid = Group } };
     }
 
-    /// <summary>Somebody who shows a token that root has issued.</summary>
+    /// <summary>Returns a request header for an anonymous caller with a token issued by root.</summary>
     public Head Bearer(string permission, bool tree, params string[] paths)
     {
         var expires = (Eos.Now + TimeSpan.FromHours(1)).Seconds.ToString(CultureInfo.InvariantCulture);
@@ -102,7 +102,7 @@ public sealed class RightsWorld
         return head with { Claim = head.Claim with { Token = token } };
     }
 
-    /// <summary>All that directories say of themselves and their entries.</summary>
+    /// <summary>Returns the metadata of all directories and entries, and the instance configuration, as text.</summary>
     public ImmutableArray<string> Snapshot() =>
         [
             .. Eos.Tree("", DirectoryId.Root).Where(e => e.IsDirectory).SelectMany(e => Described(e.Path)),

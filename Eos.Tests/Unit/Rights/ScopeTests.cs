@@ -8,7 +8,7 @@ using static Eos.Tests.Unit.Rights.RightsWorld;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>What each activity of a macaroon and each scope of a token leaves of the owner's rights.</summary>
+/// <summary>Tests which of the owner's permissions each macaroon activity and each token scope allows.</summary>
 public sealed class ScopeTests
 {
     private const uint Owner = RightsWorld.Owner;

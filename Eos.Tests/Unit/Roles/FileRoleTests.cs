@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>The permissions and rules that versions, hard links and unfinished uploads have.</summary>
+/// <summary>Tests the permissions and rules that apply to versions, hard links and unfinished uploads.</summary>
 public sealed class FileRoleTests
 {
     private const string D = "/eos/dev/d",

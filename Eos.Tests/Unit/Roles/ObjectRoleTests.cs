@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>What file protocols do to the keys and versions of a bucket.</summary>
+/// <summary>Tests how operations through file protocols affect the keys and versions of an S3 bucket.</summary>
 public sealed class ObjectRoleTests
 {
     private const string B = BucketInMemory.Path;

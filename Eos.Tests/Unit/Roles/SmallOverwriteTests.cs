@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>A small S3 object that replaces another with its commit, without being staged.</summary>
+/// <summary>Tests small S3 objects that replace an existing object at commit, without staging.</summary>
 public sealed class SmallOverwriteTests
 {
     private const string B = BucketInMemory.Path;

@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>When a clock counts as wrong, and how that ends.</summary>
+/// <summary>Tests when a clock is considered wrong and when it is trusted again.</summary>
 public sealed class ClockRulesTests
 {
     private const long Day = 86_400,

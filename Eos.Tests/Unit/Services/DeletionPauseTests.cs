@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>What stays while automatic deletion is paused, and goes afterwards.</summary>
+/// <summary>Tests that data is kept while automatic deletion is paused, and is deleted after the pause ends.</summary>
 public sealed class DeletionPauseTests
 {
     private const string B = BucketInMemory.Path;

@@ -7,7 +7,7 @@ using Eos.Services;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>How an endpoint of a route is, by what it answers, and which of several is the best.</summary>
+/// <summary>Tests the health probe of route endpoints and the selection of the best endpoint.</summary>
 public sealed class EndpointTests
 {
     [Theory]
@@ -67,7 +67,7 @@ public sealed class EndpointTests
         Assert.Equal(["_a:1094:8000", "b:1094:8000", "c:1095:8000", "*d:1096:8001"], all.Select(known.Marked));
     }
 
-    /// <param name="answer">Null: none.</param>
+    /// <param name="answer">The raw response that the probed server sends, or null to send none.</param>
     private static async Task<EndpointStanding> AskAsync(string? answer, TimeSpan timeout)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

@@ -2,7 +2,7 @@ using Eos.Scheduling;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>Balancing ends, and moves little more than it must.</summary>
+/// <summary>Tests that balancing converges and moves little more data than necessary.</summary>
 public sealed class FillPlanTests
 {
     private const double Capacity = 1e12,
@@ -57,7 +57,7 @@ public sealed class FillPlanTests
         Assert.True(plan.Gives("a"));
     }
 
-    /// <summary>One round, with files of up to a point of a filesystem.</summary>
+    /// <summary>Runs one round with files of up to 1% of a filesystem, and returns the bytes moved.</summary>
     private static double Move(FillPlan plan, Random random)
     {
         var moved = 0.0;

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>What `eos health` and `node drain` conclude from voters, disks and files.</summary>
+/// <summary>Tests the results of health and drain checks for given states of voters, disks and files.</summary>
 public sealed class HealthRulesTests
 {
     private const string Voters = "h1:1 h2:1 h3:1";

@@ -12,7 +12,7 @@ using Xunit.Abstractions;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>The plans of services over 10 000 filesystems in 500 groups.</summary>
+/// <summary>Tests the planning cost of background services with 10,000 filesystems in 500 groups.</summary>
 public sealed partial class LargeViewTests(ITestOutputHelper output)
 {
     private const int Filesystems = 10_000,
@@ -39,7 +39,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
         Assert.InRange(bytes, 0, 32 << 20);
     }
 
-    /// <summary>One node is dead and one is drained, each with a filesystem in every group.</summary>
+    /// <summary>One node is dead and another is draining; each has a filesystem in every group.</summary>
     [LinuxFact]
     public void A_step_of_every_service_takes_under_100_ms_of_CPU_time_and_32_MiB()
     {
@@ -49,7 +49,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
         );
         foreach (var (index, service) in Services().Index())
         {
-            // The best try counts, because the first ones include compilation and any may include a collection.
+            // Use the fastest attempt: the first ones include JIT compilation, and any may include a GC.
             var step = Measure(service, facts);
             for (var tries = 1; tries < MaxTries && (tries < 3 || step.Time >= LongestStep); tries++)
                 step = new[] { step, Measure(Services()[index], facts) }.MinBy(one => one.Time);
@@ -61,7 +61,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
 
     private static IService[] Services() => ServiceTable.OfFiles(TimeSpan.FromSeconds(30));
 
-    /// <summary>What the runner asks of a service at a tick.</summary>
+    /// <summary>Measures the CPU time and allocations of one tick of a service.</summary>
     private static (TimeSpan Time, long Bytes) Measure(IService service, ServiceFacts facts)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -72,7 +72,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
         return (ThreadCpuTime() - start, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 
-    /// <summary>The work that this thread has done. It does not grow while the thread waits for a processor.</summary>
+    /// <summary>Returns the current thread's CPU time, which excludes waiting for a processor.</summary>
     private static TimeSpan ThreadCpuTime()
     {
         const int ThreadCpuClock = 3;
@@ -117,7 +117,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
             [.. reports.Select(report => report.Identity).Where(fs => hasTrouble && fs.Node == $"{node}:8001")];
     }
 
-    /// <summary>Every second group, and one site, are fuller than the others.</summary>
+    /// <summary>Builds a report in which every second group and one of two sites are fuller.</summary>
     private static FstProtocol.FsReport ReportOf(int fs, Instant now)
     {
         var (group, node) = Math.DivRem(fs, GroupSize);

@@ -5,7 +5,7 @@ using Eos.Namespace;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>Which files the attributes of LRU mean. What can't be read means none.</summary>
+/// <summary>Tests which files the LRU attributes match. A rule that cannot be parsed matches no file.</summary>
 public sealed class LruRulesTests
 {
     [Theory]

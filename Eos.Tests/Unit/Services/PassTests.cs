@@ -4,7 +4,7 @@ using Eos.Services;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>When a source is read again whose pass has taken 10 s and achieved nothing.</summary>
+/// <summary>Tests when a source is scanned again after a pass that took 10 s and made no progress.</summary>
 public sealed class PassTests
 {
     private readonly Pass _pass = new(

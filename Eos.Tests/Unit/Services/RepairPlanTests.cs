@@ -5,13 +5,13 @@ using Eos.Scheduling;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>The rule of health, and the steps that follow from it.</summary>
+/// <summary>Tests how the health of a file is determined and which repair steps result from it.</summary>
 public sealed class RepairPlanTests
 {
     private static readonly LayoutId Two = LayoutId.Create(LayoutType.Replica, 2, ChecksumType.Adler32);
     private static readonly LayoutId Raid6 = LayoutId.CreateCoded(LayoutType.Raid6, 6, 2, ChecksumType.Adler32, 4);
 
-    /// <summary>A place is a letter: good, bad, away or dead. Each is on a node of its own.</summary>
+    /// <summary>Each letter is one location on its own node: g (good), b (bad), a (offline) or d (dead).</summary>
     [Theory]
     [InlineData("gg", "Healthy", "None")]
     [InlineData("ga", "Degraded", "None")]
@@ -75,7 +75,7 @@ public sealed class RepairPlanTests
         }
     }
 
-    /// <returns>False: there is no further step.</returns>
+    /// <summary>Applies the next repair step. Returns false if there is no further step.</summary>
     private static bool Apply(LayoutId layout, List<FilePlace> places, FsId? leaves, int filesystems)
     {
         var before = Judge(layout, places);

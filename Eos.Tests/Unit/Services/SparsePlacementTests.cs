@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>Copies of a file that is larger than the free space of their target, which has 1,000 bytes.</summary>
+/// <summary>Tests copying a sparse file whose size exceeds the 1,000 free bytes of the target filesystem.</summary>
 public sealed class SparsePlacementTests
 {
     private const string Path = "/eos/dev/f";

@@ -9,12 +9,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Services;
 
-/// <summary>What services make of a view of three groups, each with one filesystem.</summary>
+/// <summary>Tests the plans of background services for a view of three groups with one filesystem each.</summary>
 public sealed class ViewPlanTests
 {
     private static readonly FsId First = new(1);
 
-    /// <summary>Filled to 80, 50 and 20 per cent. The fullest has most bytes free.</summary>
+    /// <summary>Three disks that are 80%, 50% and 20% full. The fullest disk also has the most free bytes.</summary>
     private static readonly (ulong Capacity, ulong Free)[] Disks = [(10_000, 2000), (2000, 1000), (500, 400)];
 
     private readonly NamespaceInMemory _eos = new() { View = ViewState.Empty };
@@ -63,7 +63,7 @@ public sealed class ViewPlanTests
     private void Administer(string noun, string name, string setting) =>
         Assert.IsType<Report>(_eos.Do(h => new Administer(h, noun, "config", [name, setting], NoOptions)));
 
-    /// <returns>The state of the first filesystem's drain.</returns>
+    /// <summary>Advances the clock, runs one drain step and returns the drain state of the first filesystem.</summary>
     private string Tick(TimeSpan later, uint openForWrite = 0, bool findsNothing = false)
     {
         _eos.Now += later;

@@ -14,8 +14,8 @@ using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
 namespace Eos.Tests.Unit.Services;
 
 /// <summary>
-/// The redundancy in `eos health` while the health service has counted nothing, as just after a failure or on a new
-/// master. Four nodes have one disk each, and the only file has two replicas.
+/// Tests the redundancy that <c>eos health</c> reports before the health service has counted files, such as right after
+/// a failure or a master change. The fixture has four single-disk nodes and one file with two replicas.
 /// </summary>
 public sealed class WorstCaseToleranceTests
 {

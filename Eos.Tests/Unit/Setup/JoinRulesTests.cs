@@ -7,7 +7,7 @@ using static Eos.Raft.RaftProtocol;
 
 namespace Eos.Tests.Unit.Setup;
 
-/// <summary>Join tokens, and how the nodes that come by them get votes.</summary>
+/// <summary>Tests join tokens and the promotion of joined nodes to voters.</summary>
 public sealed class JoinRulesTests
 {
     private static readonly JoinRequest Request = new("host2:2552", ["fst"], "attempt");

@@ -4,7 +4,7 @@ using Eos.Program;
 
 namespace Eos.Tests.Unit.Setup;
 
-/// <summary>Completions and the man page, which are made from the commands.</summary>
+/// <summary>Tests the shell completions and the man page, which are generated from the command definitions.</summary>
 public sealed class ManualPagesTests
 {
     private readonly System.CommandLine.Command _client = new CommandLine(

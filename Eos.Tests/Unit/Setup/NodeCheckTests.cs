@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Setup;
 
-/// <summary>What is found out before a node starts, by `--check` and at each start.</summary>
+/// <summary>Tests the checks that run with <c>--check</c> and before every node start.</summary>
 public sealed class NodeCheckTests : IDisposable
 {
     private static readonly string[] AnyPorts =

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Setup;
 
-/// <summary>Files of settings as people write them, and their mistakes.</summary>
+/// <summary>Tests reading hand-written configuration files and reporting their errors.</summary>
 public sealed class SettingsFileTests : IDisposable
 {
     private const string Sample =

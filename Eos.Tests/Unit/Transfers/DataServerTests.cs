@@ -6,7 +6,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Two data servers and their disks: what every protocol gets, seen without any.</summary>
+/// <summary>Tests the protocol-independent behavior of two data servers and their disks.</summary>
 public sealed class DataServerTests : IDisposable
 {
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);
@@ -33,7 +33,7 @@ public sealed class DataServerTests : IDisposable
         Assert.Equal((ulong)Bytes.Length, stored.Value!.Size);
         Assert.Equal([(ToWrite.Open, Settlement.Keep)], _gates[1].Settled);
 
-        // the first disk has lost it: the second one serves
+        // The first disk loses the file, so the second disk serves the read.
         _gates[0].Disk.Delete([ToWrite.File]);
         await using var file = (await _head.OpenReadAsync(Admit(ToRead), false, default)).Value!;
         var part = new byte[100];
@@ -59,7 +59,7 @@ public sealed class DataServerTests : IDisposable
         Assert.Equal(Bytes[(Bad + 100)..(Bad + 110)], part);
         Assert.Equal([(ToWrite.File, ReplicaFault.Broken)], _gates[0].Bad);
 
-        // nobody else is asked: an error, and no byte
+        // Without fallback to other replicas, the read fails and returns no data.
         await using var alone = (await _head.OpenReadAsync(Admit(ToRead), true, default)).Value!;
         Assert.Equal(Errno.InputOutput, (await alone.ReadAsync(part, Bad, default)).Refusal!.Why);
     }
@@ -88,16 +88,16 @@ public sealed class DataServerTests : IDisposable
         await using (var file = (await _head.OpenUpdateAsync(Admit(ToUpdate), null, default)).Value!)
         {
             Assert.Null(await file.WriteAsync(1_000_000, new ReadOnlySequence<byte>("changed"u8.ToArray()), default));
-            Assert.Equal(Bytes, await ReadAllAsync(ToRead)); // nobody sees it yet
+            Assert.Equal(Bytes, await ReadAllAsync(ToRead)); // The change is not visible yet.
             var stored = (await file.CloseAsync(default)).Value!;
             Assert.Equal(ChecksumStream.Compute(ChecksumType.Adler32, changed), stored.Checksum);
         }
         Assert.Equal(2, _gates[1].Settled.Count);
         foreach (var gate in _gates)
             Assert.Equal(changed, File.ReadAllBytes(((FolderDisk)gate.Disk).PathOf(ToWrite.File)));
-        Assert.Equal(changed, await ReadAllAsync(ToRead)); // a capability of before reads what is there now
+        Assert.Equal(changed, await ReadAllAsync(ToRead)); // An older capability reads the new contents.
 
-        // synced in between, and then more
+        // Sync in the middle of an update, then write more.
         var next = ToUpdate with
         {
             Open = new OpenId(new OpId(Guid.Empty, 7)),
@@ -107,7 +107,7 @@ public sealed class DataServerTests : IDisposable
         await using (var file = (await _head.OpenUpdateAsync(Admit(next), null, default)).Value!)
         {
             Assert.Null(await file.SyncAsync(default));
-            Assert.Equal(2, _gates[1].Settled.Count); // there was nothing to sync
+            Assert.Equal(2, _gates[1].Settled.Count); // There was nothing to sync.
             Assert.Null(await file.WriteAsync(0, new ReadOnlySequence<byte>("a"u8.ToArray()), default));
             Assert.Null(await file.SyncAsync(default));
             changed[0] = (byte)'a';
@@ -118,7 +118,7 @@ public sealed class DataServerTests : IDisposable
             next = next with { Updates = (await file.CloseAsync(default)).Value!.Open, Generation = 4 };
         }
 
-        // the other disk can't take it: everything is as it was
+        // The second disk rejects the update, so nothing changes.
         _gates[1].Admission = _ => new EosException(Errno.ReadOnly, "no");
         next = next with { Open = new OpenId(new OpId(Guid.Empty, 8)) };
         await using (var file = (await _head.OpenUpdateAsync(Admit(next), null, default)).Value!)

@@ -5,7 +5,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Transfers that take longer than the limits for silent clients and the life of their capability.</summary>
+/// <summary>Tests transfers that outlast the client idle timeouts and the lifetime of their capability.</summary>
 public sealed class LongTransferTests : IDisposable
 {
     private const int Open = 3010,
@@ -21,7 +21,7 @@ public sealed class LongTransferTests : IDisposable
     {
         var second = TimeSpan.FromSeconds(1);
         var shortTimeout = DataPort.Settings with { ClientTimeout = second, PeerTimeout = second, MinRate = 240 };
-        var root = DataPort.Root with { IdleTimeout = 7 * second }; // the rate counts after 5 s
+        var root = DataPort.Root with { IdleTimeout = 7 * second }; // The min rate is enforced after 5 s.
         await using var head = await DataPort.StartAsync(_folder.Of("head"), root: root);
         await using var behind = await DataPort.StartAsync(_folder.Of("behind"), shortTimeout, id: 2);
         using var writer = await RootClient.OpenedAsync(head.RootPort);

@@ -6,7 +6,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>An order is carried out once, for the newest master, and only while it is wanted.</summary>
+/// <summary>Tests that a replica order runs once, for the newest master, and only while it is renewed.</summary>
 public sealed class OrderBookTests : ActorTest
 {
     private static readonly Capability File = (Capability)Samples.Of(typeof(Capability), new Random(1));

@@ -5,7 +5,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Data servers that reach each other without any protocol.</summary>
+/// <summary>Connects data servers to each other in memory, without a network protocol.</summary>
 internal sealed class PeersInMemory : IPeers
 {
     private readonly Dictionary<FsId, DataServer> _servers = [];
@@ -14,7 +14,7 @@ internal sealed class PeersInMemory : IPeers
 
     public void Add(FsId fs, DataServer server) => _servers[fs] = server;
 
-    /// <summary>These take requests to read and never answer.</summary>
+    /// <summary>The filesystems that accept read requests but never respond.</summary>
     public HashSet<FsId> Silent { get; } = [];
 
     public async Task<PeerReplica> StoreAsync(

@@ -7,7 +7,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Erasure-coded files that change while they are open for reading.</summary>
+/// <summary>Tests erasure-coded files that change while they are open for reading.</summary>
 public sealed class PinnedStripeTests
 {
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 3_000_001);

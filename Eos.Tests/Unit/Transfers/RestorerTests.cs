@@ -10,7 +10,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Replicas and stripes that are made from others.</summary>
+/// <summary>Tests restoring replicas and stripes from the other copies of a file.</summary>
 public sealed class RestorerTests : IDisposable
 {
     private const int Block = BlockTable.UsualBlockSize;
@@ -194,7 +194,7 @@ public sealed class RestorerTests : IDisposable
     private static RestoreJob JobFor(Capability read, int position) =>
         new(RestoreTask.Attach, new ChainGrant(read, DataPort.Signed(read), position), null);
 
-    /// <summary>Extends a replica and writes into it. Returns the capability to read the result.</summary>
+    /// <summary>Extends a replica, writes to it, and returns a read capability for the result.</summary>
     private static Capability Update(IDisk disk, Capability read, long length, long at)
     {
         var next = disk.FindRecord(read.File)! with { Open = new OpenId(OpSource.Fresh().Next()), Generation = 1 };

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Files of which every replica or stripe is damaged, each at another offset.</summary>
+/// <summary>Tests files whose replicas or stripes are all damaged, each at a different offset.</summary>
 public sealed class ScatteredDamageTests : IDisposable
 {
     private const int Block = BlockTable.UsualBlockSize;

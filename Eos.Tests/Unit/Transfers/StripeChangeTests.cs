@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Erasure-coded files that are changed in place, against the same changes of an array.</summary>
+/// <summary>Tests in-place updates of erasure-coded files, using a byte array as the reference model.</summary>
 public sealed class StripeChangeTests
 {
     [Fact]
@@ -13,7 +13,7 @@ public sealed class StripeChangeTests
     {
         using var files = new StripedFiles("rs:3+2");
         var stored = await files.StoreAsync([1, 2, 3]);
-        foreach (var gate in new[] { files.Gates[1], files.Gates[^1] }) // the last one is the head
+        foreach (var gate in new[] { files.Gates[1], files.Gates[^1] }) // The last gate is the head.
         {
             var path = ((Eos.Fst.FolderDisk)gate.Disk).PathOf(stored.File);
             File.Move(path, path + ".good");
@@ -110,7 +110,7 @@ public sealed class StripeChangeTests
         await files.ChangeAsync(old, async file =>
             Assert.Null(await file.WriteAsync(0, new ReadOnlySequence<byte>(changed), default))
         );
-        foreach (var (path, stored) in before) // this place has not heard of the change yet
+        foreach (var (path, stored) in before) // Simulates a filesystem that has not applied the update yet.
             File.WriteAllBytes(path, stored);
 
         var read = await files.ReadAsync(old, 0, 0, bytes.Length);

@@ -3,13 +3,13 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Which stripe each of several filesystems makes that know nothing of each other.</summary>
+/// <summary>Tests how filesystems independently choose which stripe to rebuild.</summary>
 public class StripeRulesTests
 {
     [Fact]
     public void New_places_and_those_that_lost_their_stripes_share_the_missing_ones()
     {
-        // 5 and 6 have lost theirs, and one is to be made on 7
+        // Filesystems 5 and 6 have lost their stripes, and filesystem 7 is a new location.
         StripePlace[] there = [new(new FsId(1), 0, false), new(new FsId(2), 4, false), new(new FsId(3), 1, false)];
         var onNew = StripeRules.Choose(new StripeQuestion(6, new FsId(7), [.. there, Without(5), Without(6)], null));
         StripePlace[] then = [.. there, new(new FsId(7), onNew, false)];

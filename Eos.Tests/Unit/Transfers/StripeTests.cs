@@ -6,7 +6,7 @@ using Eos.Tests.Unit.Layouts;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>Erasure-coded files at data servers: written, and read with stripes missing.</summary>
+/// <summary>Tests writing erasure-coded files on data servers and reading them with stripes missing.</summary>
 public sealed class StripeTests
 {
     [Theory]
@@ -154,7 +154,7 @@ public sealed class StripeTests
         });
     }
 
-    /// <summary>Every set of stripes that may be lost.</summary>
+    /// <summary>Returns every combination of stripes whose size equals the number of parities.</summary>
     private static IEnumerable<int[]> Losses(LayoutId layout) =>
         Enumerable
             .Range(0, 1 << layout.Stripes)

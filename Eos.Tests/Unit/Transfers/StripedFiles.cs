@@ -7,7 +7,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Transfers;
 
-/// <summary>A data server and a disk for each stripe of a layout, without any protocol.</summary>
+/// <summary>A fixture with one data server and one disk per stripe of a layout, connected in memory.</summary>
 internal sealed class StripedFiles : IDisposable
 {
     private static readonly CapabilityKeys Keys = new(new CapabilityKey(1, [.. new byte[32]]), null);
@@ -35,10 +35,10 @@ internal sealed class StripedFiles : IDisposable
 
     public LayoutId Layout => _layout;
 
-    /// <summary>How long a reader waits for a stripe before it takes another.</summary>
+    /// <summary>The time that a reader waits for a stripe before it reads another one instead.</summary>
     public TimeSpan Timeout { get; set; } = DataPort.Settings.StripePatience;
 
-    /// <summary>These filesystems do not serve; all others do.</summary>
+    /// <summary>Stops the filesystems of the given stripes and restarts all others.</summary>
     public void Stop(params IEnumerable<int> stripes)
     {
         var stopped = stripes.ToHashSet();
@@ -48,7 +48,7 @@ internal sealed class StripedFiles : IDisposable
                 : _ => null;
     }
 
-    /// <summary>Changes one byte of a stripe behind its server's back.</summary>
+    /// <summary>Flips one bit of a stripe directly on disk.</summary>
     public void Flip(int stripe, FileId file, long at)
     {
         using var bytes = new FileStream(((FolderDisk)Gates[stripe].Disk).PathOf(file), FileMode.Open);
@@ -77,7 +77,7 @@ internal sealed class StripedFiles : IDisposable
         if (opened.Refusal is not null)
             return new TransferOutcome<ReplicaRecord>(null, opened.Refusal);
         await using var writer = opened.Value!;
-        const int piece = 100_000; // no multiple of anything
+        const int piece = 100_000; // Deliberately not aligned to cells or blocks.
         for (var at = 0; at < bytes.Length; at += piece)
         {
             var some = new ReadOnlySequence<byte>(bytes.AsMemory(at, Math.Min(piece, bytes.Length - at)));
@@ -87,7 +87,7 @@ internal sealed class StripedFiles : IDisposable
         return await writer.CloseAsync(default);
     }
 
-    /// <summary>Stores the bytes; what lets them be read, with the places in another order than the stripes.</summary>
+    /// <summary>Stores the bytes and returns a read capability whose locations are in reverse stripe order.</summary>
     public async Task<Capability> StoreAsync(byte[] bytes)
     {
         var written = ToWrite();
@@ -115,7 +115,7 @@ internal sealed class StripedFiles : IDisposable
         return (await head.OpenUpdateAsync(Admit(head, write), null, default)).Value!;
     }
 
-    /// <summary>Changes a file in place; what lets it be read then.</summary>
+    /// <summary>Updates a file in place and returns a read capability for the result.</summary>
     public async Task<Capability> ChangeAsync(Capability read, Func<FileUpdater, Task> change)
     {
         await using var file = await OpenUpdateAsync(read);
@@ -130,7 +130,7 @@ internal sealed class StripedFiles : IDisposable
         };
     }
 
-    /// <summary>Reads from an offset on, at one of the servers.</summary>
+    /// <summary>Reads a range of a file through the given server.</summary>
     public async Task<TransferOutcome<byte[]>> ReadAsync(Capability capability, int server, long at, int length)
     {
         var head = ServerOf(Gates[server]);

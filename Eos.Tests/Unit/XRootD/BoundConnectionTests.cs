@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Writes whose bytes come by a second connection, as go-hep sends them.</summary>
+/// <summary>Tests writes whose data arrives on a second, bound connection, as go-hep sends them.</summary>
 public sealed class BoundConnectionTests : IDisposable
 {
     private const int Close = 3003,

@@ -9,7 +9,7 @@ using static Eos.Tests.Support.ProtobufMessage;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Commands of EOS's own program: a file is opened, which is the answer, and read to its end.</summary>
+/// <summary>Tests commands of CERN's EOS client, which opens a /proc file and reads the response from it.</summary>
 public sealed class CommandFileTests : IDisposable
 {
     private const int Question = 3001,
@@ -54,7 +54,7 @@ public sealed class CommandFileTests : IDisposable
         );
     }
 
-    /// <summary>Whatever a text looks like, it is no option, and nothing of it is changed.</summary>
+    /// <summary>An argument is never interpreted as an option and is never modified.</summary>
     [Theory]
     [InlineData("a b")]
     [InlineData("--")]
@@ -155,7 +155,7 @@ public sealed class CommandFileTests : IDisposable
         };
         await using var port = await NamespacePort.StartAsync(_folder.Path, commands: run);
         using var client = await RootClient.OpenedAsync(port.RootPort);
-        for (var i = 0; i < 2; i++) // what was too long takes no room from the next one
+        for (var i = 0; i < 2; i++) // An oversized response does not use up the budget of the next one.
             Assert.EndsWith(
                 "mgm.proc.retc=7\n",
                 await RunAsync(client, "/proc/user/?mgm.cmd=motd", fromEnd: true),
@@ -223,12 +223,12 @@ public sealed class CommandFileTests : IDisposable
         Assert.Equal(3013, (await Ask("/eos/dev/f?mgm.pcmd=nothing")).Number);
     }
 
-    /// <summary>Opens, reads piece by piece until nothing comes, and closes.</summary>
+    /// <summary>Opens a command file, reads its response in small chunks, and closes it.</summary>
     private static async Task<string> RunAsync(RootClient client, string command, bool fromEnd = false)
     {
         const int piece = 16;
         var opened = await client.AskAsync(Open, ForReading, command);
-        if (opened.Status == RootAnswer.WaitResponse) // on a busy machine
+        if (opened.Status == RootAnswer.WaitResponse) // Can happen on a busy machine.
             opened = (await client.ReadAsync()).Inner;
         Assert.Equal(RootAnswer.Ok, opened.Status);
         var handle = Convert.ToHexString(opened.Body.AsSpan(0, 4));

@@ -2,9 +2,7 @@ using static Eos.Tests.Support.ProtobufMessage;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>
-/// What programs of EOS send, by the keys and numbers of EOS, and the words that it becomes, quoted as in a shell.
-/// </summary>
+/// <summary>Sample EOS client requests (query or protobuf) and their expected shell-quoted arguments.</summary>
 internal static class CommandRows
 {
     public static readonly (string Query, string Arguments)[] Keyed =

@@ -11,7 +11,7 @@ using static Eos.Tests.Support.ProtobufMessage;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Commands as programs of EOS send them, and the words of the command line that they become.</summary>
+/// <summary>Tests the translation of commands from EOS clients into command-line arguments.</summary>
 public sealed class CommandTests
 {
     private static readonly CommandLine Line = new(
@@ -85,7 +85,7 @@ public sealed class CommandTests
         );
     }
 
-    /// <summary>Whatever words a node is given: neither its files nor its connection are the caller's.</summary>
+    /// <summary>No arguments give the caller access to the node's local files or its connection.</summary>
     [Theory]
     [InlineData(Errno.NotSupported, "cp", "--", "/etc/hostname", "/eos/dev/x")]
     [InlineData(Errno.NotSupported, "config", "export", "--", "/etc/hostname")]
@@ -123,7 +123,7 @@ public sealed class CommandTests
             ? $"{VerbOf(above)} {command.Command.Name}"
             : command.Command.Name;
 
-    /// <summary>All commands that do something by themselves.</summary>
+    /// <summary>Returns the full names of all subcommands that have an action.</summary>
     private static IEnumerable<string> VerbsOf(Command command, string above)
     {
         foreach (var below in command.Subcommands)

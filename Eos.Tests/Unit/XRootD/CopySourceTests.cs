@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Third-party copies from a source that the test plays.</summary>
+/// <summary>Tests third-party copies from a fake source server.</summary>
 public sealed class CopySourceTests : IAsyncLifetime
 {
     private const int Close = 3003,
@@ -84,7 +84,7 @@ public sealed class CopySourceTests : IAsyncLifetime
         return await _client.AskAsync(Sync, "00000000");
     }
 
-    /// <summary>Lets one server log in, and answers its open; returns what that asks for.</summary>
+    /// <summary>Accepts one login, replies to its open request, and returns the requested path and query.</summary>
     private async Task<string> AnswerOpenAsync(params Reply[] replies)
     {
         using var connection = await _source.AcceptTcpClientAsync();

@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Third-party copies between two data ports, and what goes by TLS.</summary>
+/// <summary>Tests third-party copies between two data ports, and transfers over TLS.</summary>
 public sealed class CopyTests : IAsyncLifetime
 {
     private const int Query = 3001,
@@ -54,7 +54,7 @@ public sealed class CopyTests : IAsyncLifetime
         Assert.Equal(RootAnswer.Ok, (await atTarget.AskAsync(Close, "00000000")).Status);
         Assert.Equal(bytes, await _target.Client.GetByteArrayAsync(DataPort.Url(_target.ToRead(written))));
 
-        // a key is good for one copy
+        // A key that no client has registered is rejected.
         Assert.Equal(3010, (await atSource.AskAsync(Open, ForReading, "/eos/dev/x?tpc.key=short")).Number);
     }
 
@@ -104,7 +104,7 @@ public sealed class CopyTests : IAsyncLifetime
         var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
         await using var port = await DataPort.StartAsync(_folder.Of("secure"), DataPort.Settings with { Tls = tls });
         using var client = await RootClient.OpenedAsync(port.RootPort, isSecure: true);
-        Assert.Equal("", client.Ways); // the capability says what the client may do
+        Assert.Equal("", client.Ways); // No authentication is offered; the capability authorizes the client.
         var written = port.ToWrite(4);
         await client.AskAsync(Open, ForNew, PathOf(written));
         await client.AskAsync(Write, "00000000", "secret");

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <remarks>Writers that come back to a server which was stopped and started again.</remarks>
+/// <remarks>This part tests writers that reconnect after a server restart.</remarks>
 public sealed partial class DataTests
 {
     [Theory]
@@ -24,7 +24,7 @@ public sealed partial class DataTests
             Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Open, Again, PathOf(written) + announced)).Status);
         }
 
-        await WritePagesAsync(300_000, bytes[300_000..]); // the second answer did not arrive
+        await WritePagesAsync(300_000, bytes[300_000..]); // Resend the second chunk, as if its response was lost.
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Close, "00000000")).Status);
         await Eventually.True(() => behind.Gate.Settled.Contains((written.Open, Settlement.Keep)), "it is kept");
         foreach (var port in new[] { _port, behind })

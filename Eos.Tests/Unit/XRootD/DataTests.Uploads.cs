@@ -2,7 +2,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <remarks>What becomes of uploads that are interrupted, by the client or by a server.</remarks>
+/// <remarks>This part tests uploads that are interrupted by the client or by a server.</remarks>
 public sealed partial class DataTests
 {
     [Fact]
@@ -18,7 +18,7 @@ public sealed partial class DataTests
         Assert.Equal(RootAnswer.Ok, (await again.AskAsync(EndSession, Convert.ToHexString(_client.Id))).Status);
         Assert.True(await _client.IsClosedAsync());
         Assert.Equal(4, (await again.AskAsync(Open, Again, PathOf(written))).Body.Length);
-        // the answer to the second piece did not arrive
+        // Resend the second chunk, as if its response was lost.
         Assert.Equal(
             RootAnswer.StatusOf,
             (await again.AskAsync(PageWrite, At(0, 100_000), Packed(100_000, bytes[100_000..]))).Status
@@ -27,7 +27,7 @@ public sealed partial class DataTests
         Assert.Equal(bytes, await _port.Client.GetByteArrayAsync(DataPort.Url(_port.ToRead(written))));
     }
 
-    /// <summary>A client whose connection breaks before it can close a complete file says that it is stored.</summary>
+    /// <summary>A client reports success if its connection breaks after the last write but before the close.</summary>
     [Fact]
     public async Task A_file_is_stored_when_the_last_byte_that_was_announced_is_answered()
     {
@@ -38,7 +38,7 @@ public sealed partial class DataTests
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), "some ")).Status);
         Assert.Single(_port.Gate.Committed);
 
-        // the answer may not have arrived
+        // Reconnect and resend, as if the response was lost.
         using var again = await RootClient.OpenedAsync(_port.RootPort);
         await again.AskAsync(EndSession, Convert.ToHexString(_client.Id));
         await again.AskAsync(Open, Again, PathOf(written) + "&oss.asize=10");
@@ -67,7 +67,7 @@ public sealed partial class DataTests
         Assert.Empty(_port.Gate.Committed);
     }
 
-    /// <summary>Clients take any error for the end of the copy.</summary>
+    /// <summary>XRootD clients abort the copy on any error, so the server sends a redirect instead.</summary>
     [Fact]
     public async Task A_client_begins_again_elsewhere_when_a_further_server_of_its_file_is_lost()
     {

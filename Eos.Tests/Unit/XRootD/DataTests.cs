@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>A real data port over a disk, which clients of `root://` read and write.</summary>
+/// <summary>Tests <c>root://</c> reads and writes on a real data port and disk.</summary>
 public sealed partial class DataTests : IAsyncLifetime
 {
     private const int Query = 3001,
@@ -118,7 +118,7 @@ public sealed partial class DataTests : IAsyncLifetime
     {
         var written = _port.ToWrite(4);
         await OpenAsync(ForNew, written);
-        // the bytes are not counted
+        // The request length covers only the list, not the data that follows it.
         var list = Convert.FromHexString("00000000000000030000000000000000" + "00000000000000020000000000000003");
         await _client.SendAsync([.. RootClient.Request(WriteVector, "01", list), .. "XYZab"u8]);
         Assert.Equal(RootAnswer.Ok, (await _client.ReadAsync()).Status);
@@ -151,9 +151,9 @@ public sealed partial class DataTests : IAsyncLifetime
         using var client = await RootClient.OpenedAsync(port.RootPort);
         await client.SendAsync(RootClient.Request(Open, ForNew, Encoding.UTF8.GetBytes(PathOf(port.ToWrite(5)))));
         while ((await client.ReadAsync()).Status == RootAnswer.WaitResponse)
-            continue; // it may be late, too
+            continue; // The open may also be answered asynchronously.
         Assert.Equal(RootAnswer.WaitResponse, (await client.AskAsync(Close, "00000000")).Status);
-        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Ping)).Status); // others go on
+        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Ping)).Status); // Other requests are still served.
         decided.Set();
         var late = await client.ReadAsync();
         Assert.Equal((RootAnswer.Attention, 0, 5008), (late.Status, late.Stream, late.Number));
@@ -208,7 +208,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("00000000000000000000000000000004000007dd")] // another handshake
+    [InlineData("00000000000000000000000000000004000007dd")] // A wrong handshake.
     [InlineData("00000000000000000000000000000004000007dc" + "01000bc20000000000000000000000000000000000000000")]
     [InlineData("00000000000000000000000000000004000007dc" + "01000bbf0000000000000000000000000000000070000000")]
     public async Task Garbage_ends_its_own_connection_only(string hex)
@@ -269,7 +269,7 @@ public sealed partial class DataTests : IAsyncLifetime
         Assert.Equal((RootAnswer.StatusOf, 0), (answer.Status, answer.Data.Length));
     }
 
-    /// <summary>Puts the parts of an answer together.</summary>
+    /// <summary>Sends a read or page-read request and concatenates the parts of its response.</summary>
     private async Task<byte[]> ReadAllAsync(int code, uint handle, long offset, int length)
     {
         var all = new List<byte>();

@@ -7,12 +7,12 @@ using Eos.Kernel;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Requests and answers, byte by byte as XRootD 5.5.3 has them on the wire.</summary>
+/// <summary>Tests that requests and responses match the XRootD 5.5.3 wire format byte for byte.</summary>
 public class FrameTests
 {
     private const ushort Stream = 0x0100;
 
-    /// <summary>A file of 16384 bytes: 00 01 … ff 00 ….</summary>
+    /// <summary>A 16384-byte file that repeats the bytes 00 to ff.</summary>
     private static readonly byte[] File = [.. Enumerable.Range(0, 16384).Select(i => (byte)i)];
 
     [Fact]
@@ -64,7 +64,7 @@ public class FrameTests
             "01000fa700000018188c963d01001a0000000000000000000000000000000000",
             await SentAsync(Pages.Written(Stream, 0, []))
         );
-        // both checksums are wrong
+        // Both checksums are wrong.
         var sent = Convert.FromHexString(
             "00000002" + "414141414141" + "00000001" + string.Concat(Enumerable.Repeat("42", 14))
         );
@@ -95,11 +95,11 @@ public class FrameTests
         var read = await ReceivedAsync("01000bc5000000070000000000000ffa0000000a00000000");
         Assert.Equal((RequestCode.Read, 7u, 4090L, 10), (read.Code, read.Handle, read.Int64(8), read.Int32(16)));
 
-        // its bytes stay in the connection
+        // The data of a write is left unread in the connection.
         var write = await ReceivedAsync("01000bd20000000000000000000000000000000000000011102dc90f");
         Assert.Equal((RequestCode.PageWrite, 17, 0), (write.Code, write.PayloadLength, write.Payload.Length));
 
-        // text ends with a NUL, or does not
+        // Text may or may not end with a NUL.
         var checksum = await ReceivedAsync(
             "01000bb90003" + new string('0', 28) + "00000016" + Hex("/f/h?cks.type=adler32\0")
         );
@@ -107,9 +107,9 @@ public class FrameTests
     }
 
     [Theory]
-    [InlineData("01000bc201a4052200000000000000000000000000000007" + "2f66")] // breaks off
+    [InlineData("01000bc201a4052200000000000000000000000000000007" + "2f66")] // Truncated payload.
     [InlineData("01000bc201a4")]
-    [InlineData("01000bc201a40522000000000000000000000000ffffffff")] // a length below zero
+    [InlineData("01000bc201a40522000000000000000000000000ffffffff")] // Negative length.
     [InlineData("01000bc201a4052200000000000000000000000040000000")] // 1 GiB of text
     public async Task What_is_no_request_is_refused(string hex) =>
         await Assert.ThrowsAsync<InvalidDataException>(() => ReceivedAsync(hex));

@@ -9,7 +9,7 @@ using Eos.Tests.Unit.Http;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Clients with certificates and proxies of them.</summary>
+/// <summary>Tests GSI authentication with X.509 certificates and proxy certificates.</summary>
 public sealed class GsiTests : IDisposable
 {
     private const int Auth = 3000,
@@ -51,13 +51,13 @@ public sealed class GsiTests : IDisposable
         using var client = await RootClient.OpenedAsync(port.RootPort);
         Assert.StartsWith("&P=gsi,v:10600,c:ssl,ca:", client.Ways, StringComparison.Ordinal);
         Assert.Equal(AuthMore, (await client.AskAsync(Auth, "", Begin(new byte[8]))).Status);
-        // the node signs nothing that could be a digest
+        // The node refuses to sign a challenge that could be a digest.
         Assert.Equal(3030, (await client.AskAsync(Auth, "", Begin(new byte[34]))).Number);
         Assert.Equal(3030, (await client.AskAsync(Auth, "", new GsiMessage(1001, []).Write())).Number);
         Assert.Equal(3030, (await client.AskAsync(Auth, "", "gsi\0")).Number);
     }
 
-    /// <summary>A client's first message.</summary>
+    /// <summary>Builds the first GSI message of a client.</summary>
     private static byte[] Begin(byte[] challenge) =>
         new GsiMessage(
             1000,
@@ -94,7 +94,7 @@ public sealed class GsiTests : IDisposable
         Refuses("authorities have no proxies", GridAuthority.MakeProxy(_authority.Own), _authority.Own);
     }
 
-    /// <summary>As OpenSSL 3 prints it for this name.</summary>
+    /// <summary>The expected hash is the one that OpenSSL 3 prints for this name.</summary>
     [Fact]
     public void Authorities_are_found_by_the_hash_of_their_names() =>
         Assert.Equal("008f3a16", NameHash.Of(new X500DistinguishedName("CN=Ünï Authority, O=\"Two  Words \", DC=org")));
@@ -116,7 +116,7 @@ public sealed class GsiTests : IDisposable
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
-    /// <summary>What the gateway hears of a client with these certificates.</summary>
+    /// <summary>Runs xrdfs stat and returns the credential type and name that the gateway receives.</summary>
     private async Task<(Proof, string)> AskAsync(NamespacePort port, (string, string?) certificate)
     {
         var place = $"localhost:{port.RootPort}";

@@ -10,7 +10,7 @@ using Eos.Tests.Unit.Http;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>How clients log in at the port for names, and what the gateway then hears of them.</summary>
+/// <summary>Tests authentication at the namespace port and the identity that it passes to the gateway.</summary>
 public sealed class LoginTests : IDisposable
 {
     private const int Auth = 3000,
@@ -39,7 +39,7 @@ public sealed class LoginTests : IDisposable
         var claim = await ClaimAsync(port, client);
         var ticket = SignedTicket.Open(claim.Ticket, NamespacePort.TicketKey, SystemClock.Instance.Now).Ticket!;
         Assert.Equal((Proof.SharedKey, "daemon", "127.0.0.1"), (ticket.Proof, ticket.Name, ticket.Host));
-        Assert.Equal((1u, 1u, 1u), (claim.Uid, ticket.Uid, ticket.Gid)); // as in each /etc/passwd
+        Assert.Equal((1u, 1u, 1u), (claim.Uid, ticket.Uid, ticket.Gid)); // daemon has id 1 in a standard /etc/passwd.
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using Eos.Tests.Unit.Http;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>The port for names before a gateway in memory, and the data port that it sends clients to.</summary>
+/// <summary>Tests the namespace port with an in-memory gateway, and its redirects to the data port.</summary>
 public sealed class NameTests : IAsyncLifetime
 {
     private const int Auth = 3000,
@@ -49,7 +49,7 @@ public sealed class NameTests : IAsyncLifetime
         Assert.Equal(RootAnswer.Ok, (await data.AskAsync(Open, ForNew, $"{path}?{query}")).Status);
         await data.AskAsync(Write, "00000000", "bytes");
         Assert.Equal(RootAnswer.Ok, (await data.AskAsync(Close, "00000000")).Status);
-        // the checksum is asked where the bytes are, and known where the names are
+        // The data port redirects checksum queries to the namespace port.
         var names = await data.AskAsync(Query, "0003", path);
         Assert.Equal((RootAnswer.Redirect, _port.RootPort), (names.Status, names.Number));
 

@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Where ports of `root://` listen, and how many connections they keep.</summary>
+/// <summary>Tests port selection and connection limits of the <c>root://</c> listeners.</summary>
 public sealed class PortTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Key files that change while a node runs.</summary>
+/// <summary>Tests key files that change while a node is running.</summary>
 public sealed class ReloadedFileTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>The file with the keys of `sss`, as programs and people write it.</summary>
+/// <summary>Tests parsing of generated and hand-edited <c>sss</c> keytab files.</summary>
 public sealed class SssKeytabTests : IDisposable
 {
     private const string Secret = "00112233445566778899aabbccddeeff";
@@ -26,7 +26,7 @@ public sealed class SssKeytabTests : IDisposable
     [InlineData("\n  # ", "")]
     public void Keys_are_read_as_editors_save_them(string between, string end)
     {
-        // Windows puts a mark before both of the others
+        // The last two encodings write a byte order mark, as Windows editors do.
         foreach (var encoding in new[] { new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode })
         {
             Write(Ann.Replace(" ", " \t", StringComparison.Ordinal) + between + All + end, encoding);

@@ -6,10 +6,10 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
 
-/// <summary>Proofs by a key, as clients of XRootD make them.</summary>
+/// <summary>Tests <c>sss</c> shared-key credentials as XRootD clients create them.</summary>
 public sealed class SssTests : IDisposable
 {
-    /// <summary>What xrdfs 5.5.3 has sent, from port 38764, by the key of 32 bytes 00, 01, 02, …</summary>
+    /// <summary>A credential from xrdfs 5.5.3, sent from port 38764 with the 32-byte key 00, 01, 02, ...</summary>
     private const string Recorded = """
         73737300 0000 08 30 6023b7b200000001 656f737465737400 fa08b376 1ab93cd0 93bd8f7a db863530 14891d60 5f34b6da
         16c6c36f fea7c894 aa20d6b4 02d8bd9a 932bd90c 90e0bc0b 6bb52e3e b1b50e53 5ff486e0 d51f9d7a 60c1ce69 14569c87
@@ -34,7 +34,7 @@ public sealed class SssTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("anybody", "nobody")] // who the client says it is
+    [InlineData("anybody", "nobody")] // The name that the client states.
     [InlineData("allusers", "nobody")]
     [InlineData("ann", "ann")]
     public async Task A_real_client_is_who_its_key_says(string user, string name)
@@ -97,7 +97,7 @@ public sealed class SssTests : IDisposable
         await Refused(bound, Client.Prove(_clock.Now, SssClient.At(elsewhere)), "another address");
         await Refused(bound, Client.Prove(_clock.Now, (1, "ann")), "another address");
         await Refused(bound, Client.Prove(_clock.Now, (32, "no.such.host.invalid")), "another address");
-        // old clients send a name alone
+        // Old clients send only a host name.
         await bound.CheckAsync(Client.Prove(_clock.Now, (32, "localhost")), Login, default);
 
         var free = With(Client.Line("eostest+", "ann"));

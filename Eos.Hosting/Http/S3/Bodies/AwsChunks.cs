@@ -6,10 +6,10 @@ using System.Text;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// The bytes of a body in `aws-chunked`: lines `SIZE[;chunk-signature=HEX]`, each before its bytes, and trailers after
-/// the empty chunk. It ends only when all of it is checked.
+/// Decodes an <c>aws-chunked</c> body: chunks that each start with a line <c>SIZE[;chunk-signature=HEX]</c>, then an
+/// empty chunk and trailers. The stream ends only after everything is verified.
 /// </summary>
-/// <param name="signer">Null: the chunks are not signed.</param>
+/// <param name="signer">Null if the chunks are not signed.</param>
 internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStream
 {
     private const int MaxLineBytes = 1024,
@@ -17,12 +17,12 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
 
     private const string SignatureField = ";chunk-signature=";
 
-    /// <summary>Of the chunk that is read; null: none has begun.</summary>
+    /// <summary>The signature of the current chunk, or null before the first chunk.</summary>
     private string? _signature;
     private long _left;
     private bool _hasEnded;
 
-    /// <summary>By names in lower case, once the body has ended.</summary>
+    /// <summary>The trailers by lowercase name, available after the body has ended.</summary>
     public Dictionary<string, string> Trailers { get; } = [];
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -87,7 +87,7 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
         signer?.CheckTrailers(Trailers, signature ?? "");
     }
 
-    /// <summary>Null: the body has ended.</summary>
+    /// <summary>Reads one line, or returns null at the end of the body.</summary>
     private async Task<string?> ReadLineAsync(CancellationToken cancel)
     {
         while (true)

@@ -1,6 +1,6 @@
 namespace Eos.Host.Http;
 
-/// <summary>Bytes that are read once, in order, and never by a blocking call.</summary>
+/// <summary>The base class of forward-only streams that support only asynchronous reads.</summary>
 internal abstract class BodyStream : Stream
 {
     public override bool CanRead => true;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Eos.Host.Http;
 
-/// <summary>Checks the signatures of a body's chunks, each of which builds on the one before.</summary>
+/// <summary>Verifies the chunk signatures of a body; each is chained to the previous one.</summary>
 internal sealed class ChunkSigner(SignatureV4 seed, string secret, bool signsTrailers) : IDisposable
 {
     private static readonly string OfNothing = SignatureV4.Hash("");
@@ -11,8 +11,8 @@ internal sealed class ChunkSigner(SignatureV4 seed, string secret, bool signsTra
     private readonly IncrementalHash _chunk = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private string _last = seed.Value;
 
-    /// <param name="kind">The value of `x-amz-content-sha256`.</param>
-    /// <returns>Null: the chunks are not signed.</returns>
+    /// <summary>Creates a verifier, or returns null if the chunks are not signed.</summary>
+    /// <param name="kind">The value of <c>x-amz-content-sha256</c>.</param>
     public static ChunkSigner? For(string kind, Signer? signer) =>
         kind switch
         {

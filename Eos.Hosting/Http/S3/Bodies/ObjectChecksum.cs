@@ -3,10 +3,10 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>A checksum that S3 keeps with an object or a part.</summary>
-/// <param name="Kind">As S3 names it: `CRC32`.</param>
-/// <param name="Value">In base64; a composite one ends with `-PARTS`. Empty: it is not known yet.</param>
-/// <param name="IsComposite">It is of the checksums of the parts, not of the bytes.</param>
+/// <summary>A checksum that S3 stores with an object or a part.</summary>
+/// <param name="Kind">The S3 algorithm name, such as <c>CRC32</c>.</param>
+/// <param name="Value">The base64 value, ending in <c>-PARTS</c> if composite; empty if not yet known.</param>
+/// <param name="IsComposite">Whether it is computed over the parts' checksums instead of the data.</param>
 internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposite = false)
 {
     public const string HeaderPrefix = "x-amz-checksum-",
@@ -33,14 +33,14 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
 
     public string Type => IsComposite ? Composite : Full;
 
-    /// <summary>The value of its attribute.</summary>
+    /// <summary>The checksum in the form stored in the file attribute.</summary>
     public string Text => $"{Kind},{Type},{Value}";
 
     public XElement Xml => new($"Checksum{Kind}", Value);
 
     private bool IsCrc => Kind.StartsWith("CRC", StringComparison.Ordinal);
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Parses a stored checksum. Returns null if it is missing or invalid.</summary>
     public static ObjectChecksum? Parse(string? text) =>
         text?.Split(',') is [var kind, var type, var value]
         && Kinds.ContainsKey(kind)
@@ -48,13 +48,13 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
             ? new(kind, value, type == Composite)
             : null;
 
-    /// <summary>One of that kind, whose value is to come.</summary>
+    /// <summary>Creates a checksum of the given algorithm with no value yet.</summary>
     public static ObjectChecksum Named(string kind) =>
         Kinds.ContainsKey(kind.ToUpperInvariant())
             ? new(kind.ToUpperInvariant(), "")
             : throw S3Error.NotImplemented($"the checksum {kind}");
 
-    /// <summary>The one that some headers give; null: none.</summary>
+    /// <summary>Returns the checksum in the given headers, or null if there is none.</summary>
     public static ObjectChecksum? In(IReadOnlyDictionary<string, string> headers) =>
         headers
             .Keys.Where(name =>
@@ -68,7 +68,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
             _ => throw S3Error.Request("a request has one x-amz-checksum"),
         };
 
-    /// <summary>What an upload in parts is to have; null: none.</summary>
+    /// <summary>Returns the checksum requested for a multipart upload, or null if there is none.</summary>
     public static ObjectChecksum? ForParts(string? kind, string? type)
     {
         if (kind is null)
@@ -83,7 +83,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
         };
     }
 
-    /// <summary>The value for an object, from those of its parts.</summary>
+    /// <summary>Computes an object's checksum from the checksums of its parts.</summary>
     public ObjectChecksum Over(IReadOnlyList<(byte[] Sum, long Size)> parts)
     {
         if (IsComposite)

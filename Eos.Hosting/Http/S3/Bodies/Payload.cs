@@ -2,10 +2,10 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>What is said of some bytes before they come.</summary>
+/// <summary>The declared length, size limits and checksums that a request body must match.</summary>
 internal sealed record PayloadTerms
 {
-    /// <summary>Null: it is not known.</summary>
+    /// <summary>The declared length in bytes, or null if unknown.</summary>
     public long? Length { get; init; }
 
     public long LeastBytes { get; init; }
@@ -14,18 +14,18 @@ internal sealed record PayloadTerms
 
     public byte[]? Md5 { get; init; }
 
-    /// <summary>What the signature covers.</summary>
+    /// <summary>The SHA-256 hash that the signature covers.</summary>
     public byte[]? Sha256 { get; init; }
 
-    /// <summary>Is computed, and compared if it has a value.</summary>
+    /// <summary>The checksum to compute. It is also verified if it has a value.</summary>
     public ObjectChecksum? Checksum { get; init; }
 
-    /// <summary>The value of the checksum comes after the bytes.</summary>
+    /// <summary>Whether the checksum value arrives in a trailer after the data.</summary>
     public bool HasTrailer { get; init; }
 
     public IReadOnlyDictionary<string, string>? Trailers { get; init; }
 
-    /// <param name="hasOwnChecksum">False: a checksum in the headers is of something else.</param>
+    /// <param name="hasOwnChecksum">False if a checksum in the headers does not describe the body.</param>
     public static PayloadTerms Of(IReadOnlyDictionary<string, string> headers, bool hasOwnChecksum = true)
     {
         var md5 = new byte[16];
@@ -51,8 +51,8 @@ internal sealed record PayloadTerms
 }
 
 /// <summary>
-/// Bytes that are summed while they are read. The last of them are given only when all is as it was said, so wrong ones
-/// are never stored.
+/// Computes checksums of a body while it is read. The last bytes are returned only after the length and checksums are
+/// verified, so invalid data is never stored.
 /// </summary>
 internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
 {
@@ -71,13 +71,13 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
 
     public long? Announced => terms.Length;
 
-    /// <summary>Some bytes were read, and can't be read again.</summary>
+    /// <summary>Whether any bytes have been read; they cannot be read again.</summary>
     public bool HasBegun => _count > 0;
 
-    /// <summary>In hexadecimal digits, once the bytes have ended.</summary>
+    /// <summary>The MD5 of the body in hexadecimal, or null until the body has ended.</summary>
     public string? Md5 { get; private set; }
 
-    /// <summary>With its value, once the bytes have ended.</summary>
+    /// <summary>The computed checksum, available after the body has ended.</summary>
     public ObjectChecksum? Checksum { get; private set; }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -95,7 +95,7 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
         }
     }
 
-    /// <summary>Makes sure that the end was seen, which nobody reads of no bytes.</summary>
+    /// <summary>Forces the final verification, which would otherwise not run for an empty body.</summary>
     public async Task FinishAsync(CancellationToken cancel)
     {
         if (await ReadAsync(new byte[1], cancel) > 0)

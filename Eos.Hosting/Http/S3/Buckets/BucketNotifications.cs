@@ -4,15 +4,15 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Switches the notifications of a bucket on and off. They go only to the administrator's webhooks.</summary>
+/// <summary>Enables and disables bucket notifications. They go only to the administrator's webhooks.</summary>
 internal static class BucketNotifications
 {
     private const int MaxPolls = 300;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Returns when all later changes will be sent.</summary>
-    /// <returns>The bucket's attribute; empty: it has no rules.</returns>
+    /// <summary>Applies the rules and waits until they cover all later changes.</summary>
+    /// <returns>The value for the bucket's attribute; empty if there are no rules.</returns>
     public static async Task<string> SwitchAsync(S3Call call, XElement body)
     {
         var (text, root) = (BucketSettings.TextOf(body), call.Parts.Own);
@@ -25,7 +25,7 @@ internal static class BucketNotifications
         if (rules.Count == 0 && call.Bucket[ObjectAttributes.Notifications] is null)
             return "";
 
-        // The caller must be able to store the setting before anything is switched for him.
+        // Store the setting as the caller first, so that permission is checked before root applies it.
         await BucketSettings.StoreAsync(call, call.Client, ObjectAttributes.Notifications, text);
         using var timer = new PeriodicTimer(PollInterval);
         for (var polls = 0; polls < MaxPolls; polls++)

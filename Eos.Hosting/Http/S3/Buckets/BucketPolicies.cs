@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>Stores and shows the policy of a bucket. Gateways enforce it.</summary>
+/// <summary>Stores and returns bucket policies. Gateways enforce them.</summary>
 internal static class BucketPolicies
 {
     public static async Task GetAsync(S3Call call)

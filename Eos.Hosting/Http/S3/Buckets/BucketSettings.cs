@@ -5,17 +5,17 @@ using Eos.Scheduling;
 
 namespace Eos.Host.Http;
 
-/// <summary>The settings of a bucket. Each is an attribute of its directory, which its owner alone changes.</summary>
+/// <summary>Handles bucket settings. Each is a directory attribute that only the owner may change.</summary>
 internal static class BucketSettings
 {
     public const string GrantsKey = GrantRules.BucketKey,
         RegionKey = ObjectAttributes.User + "region";
 
-    /// <param name="Missing">The code of the error where the bucket has none; null: it is then empty.</param>
-    /// <param name="Check">Gives the attribute for a body; null: it can't be changed.</param>
+    /// <param name="Missing">The error code if the setting is unset, or null to return it empty.</param>
+    /// <param name="Check">Converts a request body to the attribute value; null if read-only.</param>
     private sealed record Setting(string Key, string Root, string? Missing, Func<S3Call, XElement, Task<string>>? Check)
     {
-        /// <summary>The contents of the root for an attribute; null: that is the XML itself.</summary>
+        /// <summary>Converts the attribute to the root element's content; null if it is stored as XML.</summary>
         public Func<string, object>? Show { get; init; }
 
         public bool IsRemovable { get; init; }
@@ -59,7 +59,7 @@ internal static class BucketSettings
         },
     };
 
-    /// <summary>Settings that no bucket has. Clients ask for them to show a bucket.</summary>
+    /// <summary>The error codes of unsupported settings, which clients query to display a bucket.</summary>
     private static readonly Dictionary<string, string> Absent = new()
     {
         ["encryption"] = "ServerSideEncryptionConfigurationNotFoundError",
@@ -69,7 +69,7 @@ internal static class BucketSettings
         ["publicAccessBlock"] = "NoSuchPublicAccessBlockConfiguration",
     };
 
-    /// <summary>Null: there is no such request.</summary>
+    /// <summary>Returns the handler for a method and subresource, or null if there is none.</summary>
     public static Func<S3Call, Task>? Find(string method, string part) =>
         (method, All.GetValueOrDefault(part)) switch
         {
@@ -95,7 +95,7 @@ internal static class BucketSettings
         await StoreAsync(call, call.ClientFor(S3Right.WRITE_ACP), GrantsKey, grants.TextFor(owner));
     }
 
-    /// <summary>An element as an attribute.</summary>
+    /// <summary>Serializes an XML element for storage in a directory attribute.</summary>
     public static string TextOf(XElement element) => DavXml.TextOf(element);
 
     private static async Task GetAsync(S3Call call, Setting setting)
@@ -126,7 +126,7 @@ internal static class BucketSettings
         call.AnswerNoContent();
     }
 
-    /// <param name="value">Empty: the attribute goes.</param>
+    /// <summary>Sets a bucket attribute, or removes it if the value is empty.</summary>
     public static async Task StoreAsync(S3Call call, Client.EosClient client, string key, string value)
     {
         try
@@ -137,7 +137,7 @@ internal static class BucketSettings
             }
             catch (EosException noIndex) when (noIndex.Why == Errno.NotSupported)
             {
-                await StoreAtAsync(call.Bucket.Path); // an embedded instance without Raft finds nothing by its id
+                await StoreAtAsync(call.Bucket.Path); // An embedded instance without Raft has no lookup by id.
             }
         }
         catch (EosException refusal) when (refusal.Why is Errno.NoData or Errno.NoEntry)
@@ -168,14 +168,14 @@ internal static class BucketSettings
         };
     }
 
-    /// <summary>Rules that nobody would follow are refused.</summary>
+    /// <summary>Validates lifecycle rules, and rejects them if the LRU service is disabled.</summary>
     private static async Task<string> LifecycleAsync(S3Call call, XElement body)
     {
         foreach (var rule in body.Elements("Rule").Where(rule => rule.Element("ID") is null))
             rule.AddFirst(new XElement("ID", Guid.NewGuid().ToString("n")));
         var text = TextOf(body);
         ExpiryRule.Validate(body);
-        ExpiryRule.ParseStored(text); // stored text has a lower limit of elements than a request
+        ExpiryRule.ParseStored(text); // Stored text has a lower element limit than a request.
         var spaces = await call.Parts.Own.SpacesAsync(call.Cancel);
         return spaces.Rows.Any(space =>
             space.Name == LayoutPolicy.DefaultSpace && space.Keys.GetValueOrDefault("lru") == "on"

@@ -9,10 +9,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Makes, lists and removes buckets: the directories in `/eos/INSTANCE/s3`.</summary>
+/// <summary>Creates, lists and deletes buckets, which are the directories in <c>/eos/INSTANCE/s3</c>.</summary>
 internal static class Buckets
 {
-    /// <summary>0700, and 01777.</summary>
+    /// <summary>The modes 0700 and 01777.</summary>
     private const uint OwnersAlone = 0x1c0,
         SharedAndSticky = 0x3ff;
 
@@ -29,7 +29,7 @@ internal static class Buckets
             )
         && !(name.Count(c => c == '.') == 3 && IPAddress.TryParse(name, out _));
 
-    /// <summary>The caller's own, and the links that root has made.</summary>
+    /// <summary>Lists the caller's own buckets and the links that root created.</summary>
     public static async Task ListAsync(S3Call call)
     {
         var (prefix, after) = (call.Request.Query("prefix") ?? "", call.Request.Query("continuation-token") ?? "");
@@ -60,7 +60,7 @@ internal static class Buckets
         }
         catch (EosException none) when (none.Why == Errno.NoEntry)
         {
-            found.Clear(); // the first bucket makes the directory
+            found.Clear(); // The directory is created with the first bucket.
         }
 
         var rows = found
@@ -88,14 +88,14 @@ internal static class Buckets
         );
     }
 
-    /// <summary>Refuses who may not list the bucket.</summary>
+    /// <summary>Rejects a caller who may not list the bucket.</summary>
     public static Task RequireReadingAsync(S3Call call) =>
         call.Owns(call.Bucket.Owner)
             ? call.RequireOwnerAsync()
             : call.ClientFor(S3Right.READ)
                 .ListKeysAsync(call.Bucket.At(""), "/", new KeyRange("", "", 1, false), call.Cancel);
 
-    /// <summary>Its owner may repeat it.</summary>
+    /// <summary>Creates a bucket. The request is idempotent for the bucket's owner.</summary>
     public static async Task CreateAsync(S3Call call)
     {
         var name = call.Request.Bucket;
@@ -128,7 +128,7 @@ internal static class Buckets
         call.SetHeader("Location", $"/{Uri.EscapeDataString(name)}");
     }
 
-    /// <summary>Unfinished uploads and directories without keys go with it, and no file that has a key.</summary>
+    /// <summary>Deletes a bucket with its incomplete uploads and empty directories, but never an object.</summary>
     public static async Task DeleteAsync(S3Call call)
     {
         var (bucket, client) = (call.Bucket, call.Client);
@@ -193,8 +193,7 @@ internal static class Buckets
         return all.Where(one => one.Value.Length > 0).ToDictionary();
     }
 
-    /// <summary>Makes the directory of a bucket for a caller.</summary>
-    /// <returns>False: the name is taken.</returns>
+    /// <summary>Creates a bucket's directory as the caller. Returns false if the name is taken.</summary>
     public static async Task<bool> TryMakeAsync(EosClient root, EosClient caller, string path, CancellationToken cancel)
     {
         var top = path[..path.LastIndexOf('/')];
@@ -212,10 +211,10 @@ internal static class Buckets
     }
 
     /// <summary>
-    /// Makes the directory of the buckets without any rights, then bars nobody from it. A node that stops between the
-    /// steps leaves it closed, and the next request goes on.
+    /// Creates the parent directory of all buckets with mode 0, then denies writes to the user <c>nobody</c>. If the
+    /// node stops in between, the directory stays closed until the next request.
     /// </summary>
-    /// <returns>It still needs its mode.</returns>
+    /// <returns>Whether the directory's mode still has to be set.</returns>
     private static async Task<bool> OpenToUsersAsync(EosClient own, string top, CancellationToken cancel)
     {
         await own.MakeDirectoryAsync(top, parents: true, mode: 0, cancel);

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Which pages of other origins a browser lets use a bucket.</summary>
+/// <summary>Applies a bucket's CORS rules, which control browser access from other origins.</summary>
 internal static class Cors
 {
     public const string Key = ObjectAttributes.User + "cors",
@@ -15,7 +15,7 @@ internal static class Cors
     public static bool IsHeader(string name) =>
         name == "Vary" || name.StartsWith("Access-Control-", StringComparison.Ordinal);
 
-    /// <summary>The attribute for a configuration.</summary>
+    /// <summary>Validates a CORS configuration and returns the attribute value to store.</summary>
     public static string Check(XElement body)
     {
         var rules = body.Elements("CORSRule").ToList();
@@ -47,7 +47,7 @@ internal static class Cors
             throw new S3Error(403, "AccessForbidden", "no rule of CORS allows this request");
     }
 
-    /// <returns>Whether a rule allows the request.</returns>
+    /// <summary>Adds the CORS response headers and returns whether a rule allows the request.</summary>
     public static bool AddHeaders(S3Call call)
     {
         var request = call.Request;
@@ -86,7 +86,7 @@ internal static class Cors
             );
     }
 
-    /// <summary>An attribute that its owner has spoilt allows nothing.</summary>
+    /// <summary>Parses the stored rules. A corrupt attribute allows nothing.</summary>
     private static IEnumerable<XElement> Rules(string text)
     {
         try

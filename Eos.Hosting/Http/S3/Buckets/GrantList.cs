@@ -6,23 +6,23 @@ using static Eos.Api.GrantRules;
 
 namespace Eos.Host.Http;
 
-/// <summary>The access control list of a bucket or an object, as requests and answers have it.</summary>
-/// <param name="Grants">A grantee is a uid, or a group of AWS.</param>
+/// <summary>The S3 access control list of a bucket or an object.</summary>
+/// <param name="Grants">The grants; each grantee is a uid or an AWS group.</param>
 internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)> Grants)
 {
     private const int MaxGrants = 100;
 
     private const string Groups = "http://acs.amazonaws.com/groups/global/";
 
-    /// <summary>The value of its attribute.</summary>
+    /// <summary>The list in the form stored in the attribute.</summary>
     public string Text =>
         Grants.IsEmpty ? "none" : string.Join(',', Grants.Select(one => $"{one.Grantee}:{one.Right}"));
 
-    /// <param name="text">Null: the owner alone has all rights.</param>
+    /// <param name="text">The stored list, or null for full control by the owner only.</param>
     public static GrantList Parse(string? text, uint owner) =>
         text is null ? Private(owner) : new(GrantRules.Parse(text));
 
-    /// <summary>Null: the headers say nothing of it.</summary>
+    /// <summary>Returns the ACL specified in the headers, or null if there is none.</summary>
     public static GrantList? In(IReadOnlyDictionary<string, string> headers, uint owner, uint bucketOwner)
     {
         var named = (
@@ -53,7 +53,7 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
         return more is null ? null : Create([.. more, .. Private(owner).Grants]);
     }
 
-    /// <summary>What a PUT of `?acl` says, in its headers or its body.</summary>
+    /// <summary>Reads the ACL from the headers or the body of a <c>PUT ?acl</c> request.</summary>
     public static async Task<GrantList> ReadAsync(S3Call call, uint owner)
     {
         var body = await S3Xml.ReadOptionalAsync(call, "AccessControlPolicy");
@@ -73,7 +73,7 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
 
     public static GrantList Private(uint owner) => new([($"{owner}", S3Right.FULL_CONTROL)]);
 
-    /// <summary>The attribute that an owner's entry needs for it; empty: none.</summary>
+    /// <summary>Returns the attribute value to store, or an empty string for the owner's default ACL.</summary>
     public string TextFor(uint owner) => Text == Private(owner).Text ? "" : Text;
 
     public Task AnswerAsync(S3Call call, uint owner) =>

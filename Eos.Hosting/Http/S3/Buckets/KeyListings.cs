@@ -7,7 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>What all listings of a bucket are asked, and say again.</summary>
+/// <summary>The parameters common to all bucket listings, which the response echoes.</summary>
 internal sealed class ListingTerms(S3Request request, string limit)
 {
     public const int MaxRows = 1000;
@@ -25,7 +25,7 @@ internal sealed class ListingTerms(S3Request request, string limit)
 
     public int Max { get; } = request.Limit(limit, MaxRows);
 
-    /// <param name="encodesPrefix">False in the first version, whose clients do not decode it.</param>
+    /// <param name="encodesPrefix">False for ListObjects v1, whose clients do not decode the prefix.</param>
     public XElement?[] Xml(bool isTruncated, bool encodesPrefix = true) =>
         [
             encodesPrefix ? Key("Prefix", Prefix) : new("Prefix", Prefix),
@@ -34,11 +34,11 @@ internal sealed class ListingTerms(S3Request request, string limit)
             new("IsTruncated", isTruncated),
         ];
 
-    /// <summary>No element for no text.</summary>
+    /// <summary>Creates an element with the key encoded as requested, or returns null for a null key.</summary>
     public XElement? Key(string name, string? text) =>
         S3Xml.Optional(name, _encodes && text is not null ? HttpUrl.Escape(text) : text);
 
-    /// <summary>Null: the key is listed itself.</summary>
+    /// <summary>Returns the common prefix that groups a key, or null if the key is listed itself.</summary>
     public string? CommonPrefix(string key) =>
         Delimiter.Length > 0
         && key.StartsWith(Prefix, StringComparison.Ordinal)
@@ -46,7 +46,7 @@ internal sealed class ListingTerms(S3Request request, string limit)
             ? key[..(at + Delimiter.Length)]
             : null;
 
-    /// <summary>The least key after a marker, which may be a common prefix.</summary>
+    /// <summary>Returns the smallest key after a marker, which may be a common prefix.</summary>
     public string After(string marker)
     {
         if (marker.Length == 0)
@@ -58,7 +58,7 @@ internal sealed class ListingTerms(S3Request request, string limit)
         prefixes.Select(one => new XElement("CommonPrefixes", Key("Prefix", one)));
 }
 
-/// <summary>ListObjects in both versions, and ListObjectVersions.</summary>
+/// <summary>Handles ListObjects, ListObjectsV2 and ListObjectVersions.</summary>
 internal static class KeyListings
 {
     public static async Task ListAsync(S3Call call)
@@ -137,7 +137,7 @@ internal static class KeyListings
         );
     }
 
-    /// <returns>Also the last row and the one after it, if there is one.</returns>
+    /// <returns>The page and, if it is truncated, its last row and the first row after it.</returns>
     private static async Task<(List<KeyRow> Rows, KeyRow? Next, KeyRow? Unlisted)> ReadAsync(
         S3Call call,
         ListingTerms terms,

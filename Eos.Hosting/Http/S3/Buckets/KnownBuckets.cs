@@ -3,12 +3,12 @@ using Eos.Api;
 
 namespace Eos.Host.Http;
 
-/// <summary>A bucket was not as it had been last: the request begins again.</summary>
+/// <summary>Signals that the cached bucket is out of date and the request must be restarted.</summary>
 internal sealed class StaleBucketException : Exception;
 
 /// <summary>
-/// Buckets as they were last found. A read of an object goes by that, and the answer about its key tells whether it
-/// still holds. So it saves a request, and sees each change at once.
+/// Caches buckets to save a lookup on object reads. The response to the key lookup shows whether the cached bucket is
+/// still current, so changes take effect immediately.
 /// </summary>
 internal sealed class KnownBuckets(S3Parts parts)
 {
@@ -16,11 +16,11 @@ internal sealed class KnownBuckets(S3Parts parts)
 
     private readonly ConcurrentDictionary<string, Bucket> _known = new();
 
-    /// <summary>Whether the bucket's settings and owner are still those.</summary>
+    /// <summary>Checks whether a cached bucket's settings and owner are unchanged.</summary>
     public static bool Holds(Bucket guess, DirectoryRecord? now) =>
         now?.Owner == guess.Owner && now.Attributes.SequenceEqual(guess.Record.Attributes);
 
-    /// <returns>Null: none is known, or the request needs the bucket before it asks about its key.</returns>
+    /// <summary>Returns the cached bucket, or null if there is none or the request needs a current one.</summary>
     public Bucket? Guess(S3Request request) =>
         request is { Method: "GET" or "HEAD", Key.Length: > 0 }
         && !request.Pairs.Any(pair => S3Routes.Subresources.Contains(pair.Name))
@@ -32,7 +32,7 @@ internal sealed class KnownBuckets(S3Parts parts)
     public async Task<Bucket?> FindAsync(string name, CancellationToken cancel)
     {
         var bucket = await Bucket.FindAsync(parts, name, cancel);
-        if (bucket is not { IsLink: false }) // who has made a link counts, and no key tells that
+        if (bucket is not { IsLink: false }) // The owner of a link affects access, and a key lookup does not return it.
         {
             _known.TryRemove(name, out _);
             return bucket;

@@ -7,20 +7,20 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>A version of a key, and the client by which the caller may use it.</summary>
+/// <summary>An object version, with the client through which the caller may access it.</summary>
 internal sealed record FoundObject(EosClient Client, string Path, FileRecord File) : FileSnapshot(Client, Path, File)
 {
     /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
     public bool TakesVersionIds { get; private init; }
 
-    /// <summary>Where its path was opened with the search; null: it was not.</summary>
+    /// <summary>The data location if the lookup also opened the file; otherwise null.</summary>
     private Redirect? Opened { get; init; }
 
-    /// <param name="opens">Its bytes will be sent.</param>
+    /// <param name="opens">Whether to also open the file because its contents will be sent.</param>
     public static Task<FoundObject> FindAsync(S3Call call, S3Right right, bool opens = false) =>
         FindAsync(call, call.Bucket, call.Request.Key, call.Request.Version, right, opens);
 
-    /// <exception cref="S3Error">There is none, or a delete marker.</exception>
+    /// <exception cref="S3Error">The version does not exist or is a delete marker.</exception>
     public static async Task<FoundObject> FindAsync(
         S3Call call,
         Bucket bucket,
@@ -55,8 +55,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         };
     }
 
-    /// <summary>Writes the bytes to the body of the answer.</summary>
-    /// <param name="part">Null: all.</param>
+    /// <summary>Writes a range of the object, or all of it if the range is null, to the response.</summary>
     public async Task SendAsync(S3Call call, ByteSpan? part)
     {
         var known = Opened is not null && IsOfFile(Opened) ? Opened : null;

@@ -10,19 +10,19 @@ namespace Eos.Host.Http;
 /// <summary>Stores the body of a request as an object or a part.</summary>
 internal sealed record NewObject(S3Call Call, KeyUpload Upload)
 {
-    /// <summary>Bytes that are kept to be sent to another server if one fails.</summary>
+    /// <summary>The number of bytes buffered for resending to another server if one fails.</summary>
     private const long Replay = 1 << 20;
 
-    /// <summary>Filesystems to prefer.</summary>
+    /// <summary>The filesystems to prefer for placement.</summary>
     public ImmutableArray<FsId> Beside { get; init; } = [];
 
-    /// <summary>The path of the file that it is a copy of. Null: it is none.</summary>
+    /// <summary>The path of the source file if the object is a copy; otherwise null.</summary>
     public string? CopyOf { get; init; }
 
-    /// <summary>The version id that the client has been told. Null: it is that of the new file.</summary>
+    /// <summary>The version id already sent to the client, or null to use the new file's own id.</summary>
     private string? VersionId { get; init; }
 
-    /// <summary>The object of a request, with its conditions.</summary>
+    /// <summary>Creates the upload target for a key, with the request's preconditions.</summary>
     public static NewObject Of(S3Call call, string key)
     {
         var (bucket, conditions) = (call.Bucket, ObjectConditions.Of(call.Request));
@@ -36,8 +36,8 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         );
     }
 
-    /// <summary>Chooses the version id now, because the headers of a slow request are sent before its end.</summary>
-    /// <param name="seed">The same text gives the same id.</param>
+    /// <summary>Chooses the version id in advance, because a slow request sends its response headers early.</summary>
+    /// <param name="seed">The text from which the id is derived deterministically.</param>
     public NewObject WithVersionId(string seed)
     {
         if (Upload.Versioning != BucketVersioning.Enabled)
@@ -48,7 +48,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         return this with { VersionId = id };
     }
 
-    /// <returns>The file as far as an answer needs it.</returns>
+    /// <returns>A partial file record with only the fields that the response needs.</returns>
     public async Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes)
     {
         var options = new PutOptions((ulong?)bytes.Announced)
@@ -58,10 +58,10 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
             StoreHere = (to, source) => Call.Parts.Local()?.Store(Call.Http, to, source),
         };
-        var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // before he sends a byte
+        var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // Reject before the body.
         if (Upload.MayBeFirst && !mayHearNo && bytes.Announced <= Capability.SmallBytes)
         {
-            // without room in memory, it goes the way of large objects
+            // If no buffer memory is available, the body is streamed like a large object.
             using var lease = BufferedBody.OpenLease(Call.Http, Call.UidOrNobody);
             if (lease.TryGrowTo(bytes.Announced.Value))
             {
@@ -84,7 +84,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         });
     }
 
-    /// <summary>Has the data servers copy the bytes. The copy has the ETag and checksums of its source.</summary>
+    /// <summary>Copies an object on the data servers. The copy keeps the source's ETag and checksums.</summary>
     public Task<FileRecord> StoreCopyAsync(FileSnapshot source, ImmutableSortedDictionary<string, string> attributes)
     {
         var all = attributes
@@ -118,7 +118,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             )
         );
 
-    /// <summary>The headers that tell a writer of his object.</summary>
+    /// <summary>Sets the version and expiration headers of the response to a write.</summary>
     public void Describe(FileRecord file)
     {
         Call.SetHeader(ObjectHeaders.VersionHeader, file.IsNullVersion() ? null : file.VersionId());

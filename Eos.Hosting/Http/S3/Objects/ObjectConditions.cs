@@ -2,21 +2,21 @@ using Eos.Api;
 
 namespace Eos.Host.Http;
 
-/// <summary>The conditions of a request about an object. Pure.</summary>
+/// <summary>The preconditions of an S3 object request. Has no side effects.</summary>
 internal sealed record ObjectConditions(string? Match, string? NoneMatch)
 {
     public DateTimeOffset? ModifiedSince { get; init; }
 
     public DateTimeOffset? UnmodifiedSince { get; init; }
 
-    /// <summary>Of a removal: the object's own time and size.</summary>
+    /// <summary>The modification time that the object must have for a conditional delete.</summary>
     public DateTimeOffset? Modified { get; init; }
 
     public long? Size { get; init; }
 
     public bool IsEmpty => this is { Match: null, NoneMatch: null, Modified: null, Size: null };
 
-    /// <param name="prefix">Before the names of the headers.</param>
+    /// <param name="prefix">The prefix of the header names.</param>
     public static ObjectConditions Of(S3Request request, string prefix = "") =>
         new(request.Header($"{prefix}if-match"), request.Header($"{prefix}if-none-match"))
         {
@@ -26,7 +26,7 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
             Size = S3Request.Number(request.Header("x-amz-if-match-size"), "x-amz-if-match-size"),
         };
 
-    /// <summary>Null for what is no date, which HTTP ignores.</summary>
+    /// <summary>Parses a date. Returns null for an invalid one, which HTTP ignores.</summary>
     public static DateTimeOffset? TimeOf(string? text) =>
         DateTimeOffset.TryParse(
             text,
@@ -37,8 +37,8 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
             ? time
             : null;
 
-    /// <summary>Whether the client has these bytes already.</summary>
-    /// <exception cref="S3Error">It wants others.</exception>
+    /// <summary>Checks whether the client's copy is current.</summary>
+    /// <exception cref="S3Error">A precondition failed.</exception>
     public bool IsKnown(FileRecord file)
     {
         var seconds = file.Times.Modified.Seconds;
@@ -52,7 +52,7 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
         return NoneMatch is null ? seconds <= ModifiedSince?.ToUnixTimeSeconds() : Fits(NoneMatch, file);
     }
 
-    /// <param name="file">Null: the key has none.</param>
+    /// <param name="file">The current object, or null if the key does not exist.</param>
     public void CheckForChange(FileRecord? file)
     {
         if (file is null && Match is not null)

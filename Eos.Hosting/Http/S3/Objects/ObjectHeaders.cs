@@ -8,18 +8,18 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>From the headers of a write to the attributes of a file, and back to those of a read.</summary>
+/// <summary>Converts upload headers to file attributes, and file attributes to download headers.</summary>
 internal static partial class ObjectHeaders
 {
     public const string VersionHeader = "x-amz-version-id",
         MarkerHeader = "x-amz-delete-marker";
 
-    /// <summary>Of the names and values of all headers that are kept, in bytes of UTF-8.</summary>
+    /// <summary>The max total size of the stored header names and values, in UTF-8 bytes.</summary>
     private const int MaxBytes = 24 << 10;
 
     private const string Metadata = "x-amz-meta-";
 
-    /// <summary>Headers of HTTP that are kept, and that a signed read may override.</summary>
+    /// <summary>The standard HTTP headers that are stored, and that a signed read may override.</summary>
     public static readonly string[] Standard =
     [
         "content-type",
@@ -30,8 +30,8 @@ internal static partial class ObjectHeaders
         "expires",
     ];
 
-    /// <summary>All that a new object is said to be, beside its bytes.</summary>
-    /// <param name="source">Of a copy: has what the directives do not replace.</param>
+    /// <summary>Returns the attributes of a new object: metadata, tags, grants and lock settings.</summary>
+    /// <param name="source">For a copy, the file that supplies what the directives do not replace.</param>
     public static ImmutableSortedDictionary<string, string> Read(
         S3Call call,
         IReadOnlyDictionary<string, string> headers,
@@ -62,8 +62,8 @@ internal static partial class ObjectHeaders
         };
 
     /// <summary>
-    /// What another protocol has written has no MD5, unless its layout has one. Its tag then looks like that of an
-    /// upload in parts, which clients do not compare with the bytes.
+    /// Returns the ETag. A file written by another protocol has no MD5 unless its layout uses one. It gets a
+    /// multipart-style ETag, which clients do not compare with the data.
     /// </summary>
     public static string Tag(FileRecord file)
     {
@@ -84,17 +84,17 @@ internal static partial class ObjectHeaders
     public static ObjectChecksum? ChecksumOf(FileRecord file) =>
         ObjectChecksum.Parse(file.Attributes.GetValueOrDefault(ObjectAttributes.Checksum));
 
-    /// <summary>Null in a bucket that has never had versions.</summary>
+    /// <summary>Returns the version id, or null if the bucket never had versioning.</summary>
     public static string? VersionOf(Bucket bucket, FileRecord file) =>
         bucket.Versioning == BucketVersioning.Off && file.IsNullVersion() ? null : file.VersionId();
 
-    /// <summary>What a header can't have is encoded by RFC 2047, as AWS does.</summary>
+    /// <summary>Encodes a value that is not valid in a header according to RFC 2047, as AWS does.</summary>
     public static string Encode(string value) =>
         value.All(c => c is >= ' ' and <= '~')
             ? value
             : $"=?UTF-8?B?{Convert.ToBase64String(Encoding.UTF8.GetBytes(value))}?=";
 
-    /// <summary>Browsers do not decode RFC 2047 in Content-Disposition, so it gets a file name by RFC 8187.</summary>
+    /// <summary>Encodes a header value. Content-Disposition uses RFC 8187, as browsers ignore RFC 2047 there.</summary>
     public static string Encode(string header, string value)
     {
         if (header != "content-disposition" || !NotPrintable().IsMatch(value))
@@ -109,7 +109,7 @@ internal static partial class ObjectHeaders
         return $"{escaped.TrimEnd(';', ' ')}; filename*=UTF-8''{Uri.EscapeDataString(unquoted)}";
     }
 
-    /// <summary>The headers of a GET or HEAD that do not depend on its range.</summary>
+    /// <summary>Sets the GET and HEAD response headers that do not depend on the range.</summary>
     public static void Write(S3Call call, FileRecord file)
     {
         var isS3Upload = file.Attributes.ContainsKey(ObjectAttributes.ETag);
@@ -141,7 +141,7 @@ internal static partial class ObjectHeaders
         call.SetHeader($"{ObjectLock.HeaderPrefix}retain-until-date", S3Xml.Date(retention.End));
     }
 
-    /// <summary>Says when the current version of a key expires, if it does.</summary>
+    /// <summary>Sets <c>x-amz-expiration</c> if a lifecycle rule expires the key's current version.</summary>
     public static void WriteExpiry(S3Call call, string key, FileRecord file)
     {
         if (call.Bucket[ObjectAttributes.Lifecycle] is not { } text)
@@ -158,7 +158,7 @@ internal static partial class ObjectHeaders
         }
         catch (EosException)
         {
-            // its owner has spoilt the attribute, which the LRU service reports
+            // The owner has corrupted the attribute; the LRU service reports that.
         }
     }
 
@@ -183,7 +183,7 @@ internal static partial class ObjectHeaders
         return [.. kept.Select(one => KeyValuePair.Create(ObjectAttributes.Header + one.Key, one.Value))];
     }
 
-    /// <summary>What a grantee writes belongs to the bucket's owner, and he keeps all rights to it.</summary>
+    /// <summary>Builds the ACL. The bucket owner owns a grantee's upload, but the grantee keeps full control.</summary>
     private static string GrantsOf(S3Call call, IReadOnlyDictionary<string, string> headers)
     {
         var bucketOwner = call.Bucket.Owner.Uid;

@@ -5,7 +5,7 @@ using Eos.Api;
 
 namespace Eos.Host.Http;
 
-/// <summary>The words of S3 for object lock. The directories enforce it.</summary>
+/// <summary>Parses and formats S3 object lock settings. The directories enforce them.</summary>
 internal static class ObjectLock
 {
     public const string Key = ObjectAttributes.ObjectLock;
@@ -14,7 +14,7 @@ internal static class ObjectLock
         Enabled = "Enabled",
         HeaderPrefix = "x-amz-object-lock-";
 
-    /// <summary>The attribute for a configuration.</summary>
+    /// <summary>Validates an object lock configuration and returns the attribute value to store.</summary>
     public static string Check(Bucket bucket, XElement body)
     {
         if (body.Text("ObjectLockEnabled") != Enabled)
@@ -57,7 +57,7 @@ internal static class ObjectLock
             throw S3Error.Request("the bucket has no object lock");
     }
 
-    /// <summary>The attributes that the headers of a new version ask for.</summary>
+    /// <summary>Returns the lock attributes that the headers request for a new version.</summary>
     public static IEnumerable<KeyValuePair<string, string>> For(
         S3Call call,
         IReadOnlyDictionary<string, string> headers

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Eos.Host.Http;
 
-/// <summary>GetObject, HeadObject and GetObjectAttributes.</summary>
+/// <summary>Handles GetObject, HeadObject and GetObjectAttributes.</summary>
 internal static class ObjectReads
 {
     public static Task GetAsync(S3Call call) =>
@@ -15,13 +15,13 @@ internal static class ObjectReads
             await AnswerAsync(call, await FoundObject.FindAsync(call, S3Right.READ, SendsBytes(call)))
         );
 
-    /// <summary>Begins a request again if the object that it reads is replaced before the response starts.</summary>
+    /// <summary>Retries a request if the object that it reads is replaced before the response starts.</summary>
     public static async Task RetryIfReplacedAsync(S3Call call, Func<S3Call, Task> read)
     {
         var originalHeaders = call.Response.Headers.ToList();
         var attempts = 0;
 
-        // The replica of an object that was just replaced may be gone. A real fault of a disk stays.
+        // Retry an I/O error once: the replica of a just-replaced object may be gone. A disk fault persists.
         await Conflicts.RetryAsync(
             async () =>
             {
@@ -69,7 +69,7 @@ internal static class ObjectReads
         );
     }
 
-    /// <summary>An open counts as a read, so it is made with the search only if no condition can spare it.</summary>
+    /// <summary>Checks for an unconditional GET. Others open the file later, since an open counts as a read.</summary>
     private static bool SendsBytes(S3Call call) =>
         HttpMethods.IsGet(call.Request.Method)
         && !call.Request.Headers.Keys.Any(name => name.StartsWith("if-", StringComparison.Ordinal));
@@ -94,7 +94,7 @@ internal static class ObjectReads
                     ? throw S3Error.Request("only a signed request chooses headers")
                     : ObjectHeaders.Encode(name, request.Query($"response-{name}")!)
             );
-        // a page must not reach the console's cookie, which all ports of a host share; viewers of PDF need no sandbox
+        // Sandbox pages, since all ports of a host share the console's cookie. PDF viewers need no sandbox.
         if (response.ContentType != "application/pdf")
             response.Headers.ContentSecurityPolicy = "sandbox allow-scripts allow-forms allow-popups allow-downloads";
         var span = request.Has("partNumber") ? PartOf(call, found) : RangeOf(request, found);
@@ -116,7 +116,7 @@ internal static class ObjectReads
         await found.SendAsync(call, span);
     }
 
-    /// <summary>Null: all bytes, also for several ranges, as at AWS.</summary>
+    /// <summary>Returns the range, or null for the whole object (also for multiple ranges, as AWS does).</summary>
     private static ByteSpan? RangeOf(S3Request request, FoundObject found)
     {
         var header = request.Header("range");

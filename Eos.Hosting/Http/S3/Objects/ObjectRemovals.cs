@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>DeleteObject and DeleteObjects. A key that is not there counts as removed.</summary>
+/// <summary>Handles DeleteObject and DeleteObjects. Deleting a missing key succeeds.</summary>
 internal static class ObjectRemovals
 {
     private const int MaxKeys = 1000,
@@ -77,8 +77,8 @@ internal static class ObjectRemovals
         }
     }
 
-    /// <summary>A grant to write does not allow to remove a version for good.</summary>
-    /// <returns>The marker that was made, or the version that was removed.</returns>
+    /// <summary>Deletes a key or version. A WRITE grant does not allow deleting a version permanently.</summary>
+    /// <returns>The delete marker that was created, or the version that was removed.</returns>
     private static async Task<FileRecord?> RemoveAsync(
         S3Call call,
         string key,

@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>The grants, tags, retention and legal hold of a version.</summary>
+/// <summary>Gets and sets the ACL, tags, retention and legal hold of an object version.</summary>
 internal static class ObjectSettings
 {
     public static async Task GetGrantsAsync(S3Call call)
@@ -91,7 +91,7 @@ internal static class ObjectSettings
         return found;
     }
 
-    /// <summary>Of the very version that was judged.</summary>
+    /// <summary>Sets an attribute on exactly the version that was looked up and authorized.</summary>
     private static Task SetAsync(S3Call call, FoundObject found, string key, string value) =>
         found.Client.ChangeKeyAsync(
             call.Bucket.At(call.Request.Key),

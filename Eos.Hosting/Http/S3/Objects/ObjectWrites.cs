@@ -7,7 +7,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>PutObject and CopyObject.</summary>
+/// <summary>Handles PutObject and CopyObject.</summary>
 internal static class ObjectWrites
 {
     public static async Task PutAsync(S3Call call)
@@ -53,8 +53,8 @@ internal static class ObjectWrites
         await AnswerCopyAsync(call, "CopyObjectResult", file);
     }
 
-    /// <summary>The bytes of a PUT.</summary>
-    /// <param name="wanted">Is computed if the request names none.</param>
+    /// <summary>Opens the body of a PUT.</summary>
+    /// <param name="wanted">The checksum to compute if the request specifies none.</param>
     public static Payload OpenBody(S3Call call, ObjectChecksum? wanted)
     {
         var request = call.Request;
@@ -64,7 +64,7 @@ internal static class ObjectWrites
         if (request.Header("content-range") is not null)
             throw S3Error.NotImplemented("a PUT with Content-Range");
 
-        // the JavaScript SDK presigns the checksum of no bytes
+        // The JavaScript SDK presigns the checksum of an empty body.
         var headers = request
             .Headers.Where(one => !request.HeadersOfQuery.Contains(one.Key) || !IsOfNothing(one))
             .ToDictionary();
@@ -74,7 +74,7 @@ internal static class ObjectWrites
         return call.OpenBody(terms with { Checksum = terms.Checksum ?? wanted });
     }
 
-    /// <returns>Also whether it is the current version of the request's own key.</returns>
+    /// <returns>The copy source, and whether it is the current version of the target key.</returns>
     public static async Task<(FoundObject Source, bool IsItself)> FindSourceAsync(S3Call call)
     {
         var halves = call.Request.Header("x-amz-copy-source")!.Split("?versionId=", 2);
@@ -93,8 +93,8 @@ internal static class ObjectWrites
         return (source, bucket == call.Bucket && key == call.Request.Key && version.Length == 0);
     }
 
-    /// <summary>The bytes pass through this node.</summary>
-    /// <param name="range">Null: all.</param>
+    /// <summary>Copies an object by streaming it through this node.</summary>
+    /// <param name="range">The range to copy, or null for the whole object.</param>
     public static Task<FileRecord> CopyAsync(
         NewObject target,
         FoundObject source,
@@ -130,7 +130,7 @@ internal static class ObjectWrites
             ObjectHeaders.ChecksumOf(file)?.Xml
         );
 
-    /// <returns>Null: the copy must be a new file.</returns>
+    /// <summary>Replaces the metadata in place. Returns null if the copy must be a new file.</summary>
     private static async Task<FileRecord?> ReplaceMetadataAsync(
         NewObject target,
         FoundObject source,
@@ -138,7 +138,7 @@ internal static class ObjectWrites
     )
     {
         var upload = target.Upload;
-        if (!source.TakesVersionIds) // A gateway of the previous release does not know the action.
+        if (!source.TakesVersionIds) // A gateway of the previous release does not support the action.
             return null;
 
         upload.Condition?.Invoke(source.File);

@@ -3,7 +3,7 @@ using Eos.Api;
 
 namespace Eos.Host.Http;
 
-/// <summary>The sizes of an object's parts as an attribute: `SIZE*COUNT` for each run of equal ones. Pure.</summary>
+/// <summary>Encodes an object's part sizes as an attribute: <c>SIZE*COUNT</c> for each run of equal sizes.</summary>
 internal static class PartSizes
 {
     public const int MaxParts = MultipartUpload.MaxParts;
@@ -22,7 +22,7 @@ internal static class PartSizes
         return string.Join(',', runs.Select(run => run.Count == 1 ? $"{run.Size}" : $"{run.Size}*{run.Count}"));
     }
 
-    /// <summary>None: the object was not stored in parts.</summary>
+    /// <summary>Returns the part sizes, or an empty list if the object is not from a multipart upload.</summary>
     public static List<long> Of(FileRecord file)
     {
         var sizes = new List<long>();
@@ -45,7 +45,7 @@ internal static class PartSizes
         return sizes.Sum(size => (decimal)size) == file.Content.Size ? sizes : [];
     }
 
-    /// <summary>Null: it is not kept.</summary>
+    /// <summary>Returns the checksum of a part, or null if it is not stored.</summary>
     public static ObjectChecksum? ChecksumOf(FileRecord file, int index) =>
         ObjectHeaders.ChecksumOf(file) is { } whole
         && file.Attributes.GetValueOrDefault(ObjectAttributes.PartChecksums)?.Split(',').ElementAtOrDefault(index)

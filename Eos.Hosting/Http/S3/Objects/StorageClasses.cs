@@ -5,8 +5,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// A directory decides how its files are stored, so the class that a client names changes nothing. A file that is on
-/// tape only shows as GLACIER, and RestoreObject stages it.
+/// Maps S3 storage classes. The requested class has no effect, because the directory determines the layout. A file that
+/// is only on tape appears as GLACIER, and RestoreObject stages it.
 /// </summary>
 internal static class StorageClasses
 {
@@ -14,7 +14,7 @@ internal static class StorageClasses
 
     private const string OnTape = "GLACIER";
 
-    /// <summary>The id of the request to stage. All restores of a file are one.</summary>
+    /// <summary>The stage request id, which all restores of a file share.</summary>
     private const string RestoreId = "s3-restore";
 
     public static bool IsKnown(string name) =>

@@ -3,13 +3,13 @@ using Eos.Api;
 
 namespace Eos.Host.Http;
 
-/// <summary>Checks tags, and gives the attribute for them. Pure.</summary>
+/// <summary>Validates S3 tags and converts them to and from an attribute value.</summary>
 internal static class TagList
 {
     public const int MaxPerObject = 10,
         MaxPerBucket = 50;
 
-    /// <param name="header">As `x-amz-tagging` has them.</param>
+    /// <param name="header">The value of <c>x-amz-tagging</c>.</param>
     public static string Of(string header) => Of([.. ObjectAttributes.ParseTags(header)], MaxPerObject);
 
     public static string Of(XElement? set, int max) =>

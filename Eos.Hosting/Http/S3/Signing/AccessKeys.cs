@@ -8,15 +8,15 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <param name="User">Whose key it is.</param>
-/// <param name="Uid">Whom the rules of `vid` make of that user.</param>
+/// <param name="User">The owner of the key.</param>
+/// <param name="Uid">The uid to which the <c>vid</c> rules map the owner.</param>
 internal sealed record AccessKey(string Secret, Owner User, uint Uid)
 {
     private volatile Derived? _last;
 
     public KeyScope Scope { get; init; } = KeyScope.Unlimited;
 
-    /// <summary>What signs for the day and region of a signature. Those seldom change, so the last is kept.</summary>
+    /// <summary>Returns the signing key for a day and region. These seldom change, so the last key is cached.</summary>
     public byte[] For(SignatureV4 signature) =>
         (
             _last is { } last && last.Scope == signature.Scope
@@ -27,7 +27,7 @@ internal sealed record AccessKey(string Secret, Owner User, uint Uid)
     private sealed record Derived(string Scope, byte[] Key);
 }
 
-/// <summary>Finds keys by their ids. One that was removed counts for a second more.</summary>
+/// <summary>Looks up and caches access keys. A deleted key works for up to one more second.</summary>
 internal sealed class AccessKeys(S3Parts parts)
 {
     private const int MaxKnown = 4096,
@@ -37,7 +37,7 @@ internal sealed class AccessKeys(S3Parts parts)
 
     private readonly ConcurrentDictionary<string, (AccessKey Key, Instant Until)> _known = new();
 
-    /// <exception cref="S3Error">There is no such key.</exception>
+    /// <exception cref="S3Error">The key does not exist or has expired.</exception>
     public async ValueTask<AccessKey> FindAsync(HttpContext http, string id)
     {
         var now = parts.Clock.Now;

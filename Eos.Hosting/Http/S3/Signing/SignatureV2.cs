@@ -4,8 +4,8 @@ using System.Text;
 
 namespace Eos.Host.Http;
 
-/// <summary>A signature of version 2, which boto3 and s3cmd put into presigned URLs. Pure.</summary>
-/// <param name="Time">What stands for the date in the text that is signed.</param>
+/// <summary>An AWS version 2 signature, which boto3 and s3cmd use in presigned URLs.</summary>
+/// <param name="Time">The value of the date line in the string to sign.</param>
 internal sealed record SignatureV2(string KeyId, string Time, string Value)
 {
     private const string Scheme = "AWS ";
@@ -45,7 +45,7 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
 
     public void Check(S3Request request, string secret)
     {
-        // values are signed as they are, so one could swallow the next pair
+        // Values are signed unescaped, so one value could swallow the next parameter.
         if (request.Pairs.Any(pair => IsCovered(pair.Name) && HoldsPair(pair.Value ?? "")))
             throw S3Error.Mismatch();
         var headers = request
@@ -62,7 +62,7 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
         var head = $"{request.Method}\n{md5}\n{type}\n{Time}\n{string.Concat(headers)}";
         var path = request.BucketOfHost is { } bucket ? $"/{bucket}{request.RawPath}" : request.RawPath;
         var query = string.Concat(parts);
-        // a bucket may be signed with a slash that its URL lacks
+        // A bucket request may be signed with a trailing slash that its URL lacks.
         if (!IsOf(path) && !(request.Key.Length == 0 && IsOf($"{path}/")))
             throw S3Error.Mismatch();
 

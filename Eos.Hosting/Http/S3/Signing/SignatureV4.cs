@@ -5,8 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>A signature of version 4. Any region is taken. Pure.</summary>
-/// <param name="Scope">`DAY/REGION/s3/aws4_request`.</param>
+/// <summary>An AWS version 4 signature. Any region is accepted.</summary>
+/// <param name="Scope">The credential scope, <c>DAY/REGION/s3/aws4_request</c>.</param>
 internal sealed record SignatureV4(string KeyId, string Scope, string Time, string Value)
 {
     public const string Algorithm = "AWS4-HMAC-SHA256",
@@ -16,7 +16,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
     private const int MaxSeconds = 7 * 86_400;
     private const string PayloadHeader = "x-amz-content-sha256";
 
-    /// <summary>The names of the headers that it covers, with semicolons between.</summary>
+    /// <summary>The names of the signed headers, separated by semicolons.</summary>
     private string Covered { get; init; } = "";
 
     public static SignatureV4 OfHeader(S3Request request, string header, DateTimeOffset now)
@@ -79,7 +79,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
                 Hmac.Sha256(key, Encoding.UTF8.GetBytes(part))
             );
 
-    /// <summary>Whoever holds a presigned URL must not be able to add a header that means something.</summary>
+    /// <summary>Verifies the signature. Rejects unsigned headers that a presigned URL's holder could abuse.</summary>
     public void Check(S3Request request, byte[] key)
     {
         var covered = Covered.Split(';');

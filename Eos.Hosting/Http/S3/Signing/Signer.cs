@@ -4,17 +4,17 @@ using System.Text;
 
 namespace Eos.Host.Http;
 
-/// <summary>Who has signed a request.</summary>
-/// <param name="Seed">What the signatures of chunks build on; null: the signature is of version 2.</param>
+/// <summary>The authenticated signer of a request.</summary>
+/// <param name="Seed">The seed for chunk signatures, or null for a version 2 signature.</param>
 internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
 {
-    /// <summary>By how much the clock of a client may differ.</summary>
+    /// <summary>The max allowed difference between the client's and the server's clock.</summary>
     public static readonly TimeSpan Skew = TimeSpan.FromMinutes(15);
 
     private static readonly string[] DateForms = ["r", SignatureV4.DateForm, "ddd, dd MMM yyyy HH:mm:ss zzz"];
 
-    /// <summary>Null: the request is not signed.</summary>
-    /// <exception cref="S3Error">The signature does not count.</exception>
+    /// <summary>Verifies a request's signature. Returns null if the request is not signed.</summary>
+    /// <exception cref="S3Error">The signature is not valid.</exception>
     public static async ValueTask<Signer?> CheckAsync(
         S3Request request,
         DateTimeOffset now,
@@ -44,11 +44,11 @@ internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
         return new(owner, null);
     }
 
-    /// <summary>In a time that tells nothing.</summary>
+    /// <summary>Compares two signatures in constant time.</summary>
     public static bool AreEqual(string signature, string other) =>
         CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(signature), Encoding.UTF8.GetBytes(other));
 
-    /// <summary>When a request with a signature in its header says it was made, which must be about now.</summary>
+    /// <summary>Returns the timestamp of a header-signed request, and checks that it is close to now.</summary>
     public static DateTimeOffset TimeOf(S3Request request, DateTimeOffset now)
     {
         var time = ParseTime(request.Header("x-amz-date") ?? request.Header("date"))

@@ -8,13 +8,13 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>CompleteMultipartUpload: makes one file of the parts.</summary>
+/// <summary>Handles CompleteMultipartUpload by joining the parts into one file.</summary>
 internal static class Completion
 {
-    /// <summary>Of each part but the last.</summary>
+    /// <summary>The min size of every part except the last.</summary>
     public const int LeastPartBytes = 5 << 20;
 
-    /// <summary>Parts whose own checksums are kept with the object.</summary>
+    /// <summary>The max number of parts whose individual checksums are stored with the object.</summary>
     private const int MaxPartChecksums = 1000;
 
     public static async Task RunAsync(S3Call call)
@@ -45,7 +45,7 @@ internal static class Completion
         );
     }
 
-    /// <summary>What another request has made of the upload. Null: none has, or the caller may not read it.</summary>
+    /// <summary>Returns the already completed object, or null if there is none or the caller may not read it.</summary>
     private static async Task<FileRecord?> FindCompletedAsync(NewObject target)
     {
         var (upload, id) = (target.Upload, target.Call.Request.Query("uploadId") ?? "");
@@ -66,7 +66,7 @@ internal static class Completion
         }
         catch (EosException closed) when (closed.Why == Errno.AccessDenied)
         {
-            // The directory publishes one upload only once anyway.
+            // Harmless: the directory publishes an upload only once.
         }
 
         return null;
@@ -90,14 +90,14 @@ internal static class Completion
         catch (Exception failure)
             when (failure is S3Error or EosException { Why: Errno.Stale or Errno.NoEntry or Errno.InputOutput })
         {
-            // A request that has come at the same time may have taken the parts.
+            // A concurrent request may have completed the upload and removed the parts.
             if (await FindCompletedAsync(target) is { } file)
                 return file;
             throw;
         }
     }
 
-    /// <summary>Of a number that is named twice in a row, the later counts.</summary>
+    /// <summary>Validates and returns the listed parts. If a number is repeated, its last entry wins.</summary>
     private static async Task<List<FileSnapshot>> ChooseAsync(
         OpenUpload upload,
         List<XElement> named,

@@ -3,16 +3,16 @@ using System.Text.Json;
 
 namespace Eos.Host.Http;
 
-/// <summary>What the signed policy of a browser's form allows. Pure.</summary>
+/// <summary>Checks a browser form upload against its signed POST policy.</summary>
 internal static class FormPolicy
 {
-    /// <summary>Fields that need no condition.</summary>
+    /// <summary>The fields that need no policy condition.</summary>
     private static readonly string[] Free = ["policy", "signature", "awsaccesskeyid", "x-amz-signature"];
 
     private static readonly string[] DateForms = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
-    /// <param name="fields">By names in lower case, with the bucket.</param>
-    /// <returns>The sizes that the file may have.</returns>
+    /// <param name="fields">The form fields and the bucket, by lowercase name.</param>
+    /// <returns>The allowed range of the file size, in bytes.</returns>
     public static (long Least, long Max) Check(
         string policy,
         IReadOnlyDictionary<string, string> fields,
@@ -54,7 +54,7 @@ internal static class FormPolicy
             ? size
             : throw Invalid($"'{text}' is no size");
 
-    /// <returns>Each condition as an operator and two operands.</returns>
+    /// <returns>The expiration, and each condition as an operator and two operands.</returns>
     private static (DateTimeOffset Expiration, List<string[]> Conditions) Parse(string policy)
     {
         try

@@ -8,10 +8,10 @@ using Microsoft.Net.Http.Headers;
 
 namespace Eos.Host.Http;
 
-/// <summary>PostObject: an upload by a browser's form. Its fields stand for headers, and the file is last.</summary>
+/// <summary>Handles PostObject, a browser form upload. The fields act as headers, and the file is last.</summary>
 internal static class FormUpload
 {
-    /// <summary>Of the names and values before the file.</summary>
+    /// <summary>The max total size of the field names and values before the file.</summary>
     private const int MaxFieldBytes = 64 << 10;
 
     private const int BufferSize = 16 << 10;
@@ -109,7 +109,7 @@ internal static class FormUpload
         throw S3Error.Argument("the form has no file");
     }
 
-    /// <returns>Null: the form is not signed.</returns>
+    /// <summary>Verifies the form's signature. Returns null if the form is not signed.</summary>
     private static async Task<Signer?> CheckSignatureAsync(
         S3Call call,
         Dictionary<string, string> fields,
@@ -179,7 +179,7 @@ internal static class FormUpload
             : Task.CompletedTask;
     }
 
-    /// <summary>A form that ends within its file is the client's fault.</summary>
+    /// <summary>Wraps the form's file section and reports a truncated form as a client error.</summary>
     private sealed class FormFile(Stream section) : BodyStream
     {
         public override async ValueTask<int> ReadAsync(

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Begins and aborts uploads in parts, and takes their parts.</summary>
+/// <summary>Starts and aborts multipart uploads, and receives their parts.</summary>
 internal static class Multipart
 {
     public static int PartNumberOf(S3Request request) =>
@@ -27,7 +27,7 @@ internal static class Multipart
         if (sum is not null)
             attributes = attributes.Add(ObjectAttributes.Checksum, sum.Text);
 
-        // ids are in the order of time
+        // Upload ids sort by creation time.
         var id = $"{call.Now.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(20, lowercase: true)}";
         var upload = await MultipartUpload.BeginAsync(
             call.ClientFor(S3Right.WRITE),
@@ -89,7 +89,7 @@ internal static class Multipart
         await ObjectWrites.AnswerCopyAsync(call, "CopyPartResult", file);
     }
 
-    /// <summary>Also of an upload whose plan is gone, which a stop in its middle leaves.</summary>
+    /// <summary>Aborts an upload, even if an interrupted operation left it without its plan file.</summary>
     public static async Task AbortAsync(S3Call call)
     {
         try
@@ -105,7 +105,7 @@ internal static class Multipart
         call.AnswerNoContent();
     }
 
-    /// <summary>A part that ends after its upload leaves nothing.</summary>
+    /// <summary>Waits for a part to be stored, and discards it if the upload has ended meanwhile.</summary>
     private static async Task<FileRecord> WhileOpenAsync(S3Call call, OpenUpload upload, Task<FileRecord> storing)
     {
         try

@@ -8,17 +8,17 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// An upload in parts: a hidden directory of the bucket with a file for each part, and an empty one that says what the
-/// object is to be. The parts are put on the filesystems of that one, where they can be joined.
+/// A multipart upload in progress: a hidden directory in the bucket with one file per part, and an empty plan file with
+/// the object's attributes. Parts are placed on the plan file's filesystems, where they can be joined.
 /// </summary>
 /// <param name="Folder">The path of the directory.</param>
 internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder, FileRecord Plan)
     : MultipartUpload(Client, At, Folder)
 {
-    /// <summary>Before the numbers of parts, so that it is the first to go.</summary>
+    /// <summary>The plan file's name. It sorts before the part numbers, so the plan is removed first.</summary>
     public const string PlanName = "+plan";
 
-    /// <summary>Before the attributes of the object, which must not count for the plan itself.</summary>
+    /// <summary>The prefix of the object's attributes, which keeps them from applying to the plan file.</summary>
     private const string Planned = ObjectAttributes.System + "planned.";
 
     private const string KeyAttribute = Planned + "key";
@@ -26,7 +26,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
     /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
     public bool TakesVersionIds { get; private init; }
 
-    /// <summary>Those of the object.</summary>
+    /// <summary>The attributes that the completed object will have.</summary>
     public ImmutableSortedDictionary<string, string> Attributes =>
         NoOptions.AddRange(
             from one in Plan.Attributes
@@ -34,7 +34,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
             select KeyValuePair.Create(one.Key[Planned.Length..], one.Value)
         );
 
-    /// <summary>What the object is to have; null: none.</summary>
+    /// <summary>The checksum algorithm and type requested for the object, or null.</summary>
     public ObjectChecksum? Checksum =>
         ObjectChecksum.Parse(Plan.Attributes.GetValueOrDefault(Planned + ObjectAttributes.Checksum));
 
@@ -48,7 +48,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
             .AddRange(attributes.Select(one => KeyValuePair.Create(Planned + one.Key, one.Value)))
             .Add(KeyAttribute, key);
 
-    /// <summary>Null: the request names none.</summary>
+    /// <summary>Returns the upload that the request names, or null if there is none.</summary>
     public static async Task<OpenUpload?> FindAsync(S3Call call)
     {
         var client = call.ClientFor(S3Right.WRITE);
@@ -63,7 +63,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
             : null;
     }
 
-    /// <summary>Null: the request has no id that an upload could have.</summary>
+    /// <summary>Returns the upload's address, or null if the upload id is missing or malformed.</summary>
     public static KeyAddress? AddressOf(S3Call call) =>
         call.Request.Query("uploadId") is { Length: 32 } id && id.All(char.IsAsciiHexDigitLower)
             ? call.Bucket.At("") with

@@ -5,7 +5,7 @@ using Eos.Namespace;
 
 namespace Eos.Host.Http;
 
-/// <summary>ListMultipartUploads and ListParts.</summary>
+/// <summary>Handles ListMultipartUploads and ListParts.</summary>
 internal static class UploadListings
 {
     public static async Task ListUploadsAsync(S3Call call)
