@@ -25,7 +25,7 @@ public sealed class DirectoryBench : IBenchmark
     public string Name => "directory";
 
     public string Purpose =>
-        "one directory: bytes an entry, creates a second at 0, 10 000 and 1 000 000 entries, waking";
+        "one directory: bytes per entry, creates per second at 0, 10 000 and 1 000 000 entries, load time";
 
     public Task Run(string[] args)
     {

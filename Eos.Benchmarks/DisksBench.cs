@@ -19,7 +19,7 @@ public sealed class DisksBench : IBenchmark
 
     public string Name => "disks";
 
-    public string Purpose => "what an open spends on choosing among 500 and 50 000 filesystems";
+    public string Purpose => "the time an open takes to choose among 500 and 50 000 filesystems";
 
     public async Task Run(string[] args)
     {
@@ -53,7 +53,7 @@ public sealed class DisksBench : IBenchmark
                         var fs = (turn * 7919 % used) + 1;
                         view = view.Apply(ReportOf(fs), Instant.Epoch);
                         if (open(fs, turn) != 2)
-                            throw new InvalidOperationException($"{what}: there are no two filesystems");
+                            throw new InvalidOperationException($"{what}: expected two filesystems");
                     }
                     bytes += GC.GetAllocatedBytesForCurrentThread();
                     return Task.FromResult((Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Opens);

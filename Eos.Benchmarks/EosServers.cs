@@ -51,7 +51,7 @@ internal sealed class EosServers : IAsyncDisposable
             }
             catch (InvalidOperationException) when (tries < Tries)
             {
-                Console.Error.WriteLine("  the leader changed; once more");
+                Console.Error.WriteLine("  the leader changed; retrying");
             }
         }
     }

@@ -21,12 +21,12 @@ public sealed class ErasureBench : IBenchmark
 
     public string Name => "erasure";
 
-    public string Purpose => "GB/s of the erasure code, encoding and rebuilding, beside ISA-L";
+    public string Purpose => "GB/s of the erasure code, encoding and rebuilding, compared with ISA-L";
 
     public Task Run(string[] args)
     {
         if (!IsaL.IsInstalled)
-            Console.Error.WriteLine("ISA-L is left out: needs libisal2 (Debian package libisal2)");
+            Console.Error.WriteLine("skipping ISA-L: needs libisal2 (Debian package libisal2)");
         Console.WriteLine($"GB/s of data on one thread, {(Gfni.IsSupported ? "with" : "without")} GFNI; (times ISA-L)");
         Console.WriteLine();
         Console.WriteLine("| code | block | encode | rebuild one | rebuild as many as parities |");

@@ -20,7 +20,7 @@ public sealed class FileBench : IBenchmark
 
     public string Name => "file";
 
-    public string Purpose => "a large file into and out of the data port, against cp and cksum: [MiB, default 1024]";
+    public string Purpose => "upload and download of a large file at the data port, compared with cp and cksum: [MiB, default 1024]";
 
     public async Task Run(string[] args)
     {
@@ -133,7 +133,7 @@ public sealed class FileBench : IBenchmark
         for (int read; (read = await socket.ReceiveAsync(buffer)) > 0; )
             total += read;
         if (total < size)
-            throw new InvalidOperationException($"{total} bytes came");
+            throw new InvalidOperationException($"the download ended after only {total} bytes");
     }
 
     private static async Task<Socket> ConnectAsync(int port)

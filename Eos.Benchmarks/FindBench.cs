@@ -25,8 +25,7 @@ public sealed class FindBench : IBenchmark
     public string Name => "find";
 
     public string Purpose =>
-        "stat beside a find over sleeping directories, three nodes: [directories, default 100000] [files in each, "
-        + "0 or 1, default 1] [seconds of each measurement, default 5] [settings of the nodes, key=value]";
+        "stat during a find over unloaded directories, three nodes: [directories, default 100000] [files in each, 0 or 1, default 1] [seconds of each measurement, default 5] [settings of the nodes, key=value]";
 
     public async Task Run(string[] args)
     {
@@ -123,7 +122,7 @@ public sealed class FindBench : IBenchmark
             )
         );
         if ((int)found.Directories < count || (int)found.Files < files * count)
-            throw new InvalidOperationException("the find has not found everything");
+            throw new InvalidOperationException("the find did not return all directories and files");
     }
 
     /// <summary>Alternates rounds without and with a find, so that other load affects both equally.</summary>

@@ -23,8 +23,7 @@ public sealed class HealBench : IBenchmark
     public string Name => "heal";
 
     public string Purpose =>
-        "repair of a dead disk, against cp with sync and MinIO: [large files, default 24] [small files, 10000] "
-        + "[rounds, 5] [only this layout: replica or raid6]";
+        "repair of a failed disk, compared with cp with sync and MinIO: [large files, default 24] [small files, 10000] [rounds, 5] [only this layout: replica or raid6]";
 
     public async Task Run(string[] args)
     {

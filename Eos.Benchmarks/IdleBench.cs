@@ -14,7 +14,7 @@ public sealed class IdleBench : IBenchmark
     public string Name => "idle";
 
     public string Purpose =>
-        "wake-ups, CPU and memory of one and three idle nodes, beside MinIO: [seconds a window, default 10]";
+        "wake-ups, CPU and memory of one and three idle nodes, compared with MinIO: [seconds per window, default 10]";
 
     public async Task Run(string[] args)
     {

@@ -20,8 +20,7 @@ public sealed class JournalMachineBench : IBenchmark
     public string Name => "journal-machine";
 
     public string Purpose =>
-        "what the state machine applies in a second of its thread's processor time: appends of 1, 10 and 100 "
-        + "events by 1 000 ids, once and plain; SET";
+        "state machine throughput per CPU second of its thread: appends of 1, 10 and 100 events by 1 000 ids, with and without a client session; SET";
 
     public async Task Run(string[] args)
     {

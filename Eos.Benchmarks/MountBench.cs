@@ -9,7 +9,7 @@ public sealed class MountBench : IBenchmark
 
     public string Name => "mount";
 
-    public string Purpose => "programs on a mount, beside bindfs and SeaweedFS: [MiB, 1024] [files, 10000] [rounds, 5]";
+    public string Purpose => "programs on a mount, compared with bindfs and SeaweedFS: [MiB, 1024] [files, 10000] [rounds, 5]";
 
     public async Task Run(string[] args)
     {
@@ -43,7 +43,7 @@ public sealed class MountBench : IBenchmark
             if (ServerProcess.Exists(program))
                 all.Add(new MountedFolder(name, folder));
             else
-                Console.Error.WriteLine($"{name} is left out: needs {program} ({package})");
+                Console.Error.WriteLine($"skipping {name}: needs {program} ({package})");
             return all[^1].Name == name;
         }
     }

@@ -23,7 +23,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
     public async Task MountEosAsync()
     {
         var node = Environment.GetEnvironmentVariable("EOS_NODE")
-            ?? throw new InvalidOperationException("run it by ./eos bench mount");
+            ?? throw new InvalidOperationException("EOS_NODE is not set; run this benchmark with ./eos bench mount");
         string[] ports = ["http.mgm-port", "resp.port", "root.port", "root.fst-port", "dav.port", "s3.port"];
         var dataPort = ServerProcess.FreePorts(1)[0];
         var settings = ports.Select(key => $"eos.{key}=0").Append($"eos.http.fst-port={dataPort}");
@@ -93,7 +93,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         await process.WaitForExitAsync();
         return process.ExitCode == 0
             ? Stopwatch.GetElapsedTime(began).TotalSeconds
-            : throw new InvalidOperationException($"{name}: '{line}' has failed");
+            : throw new InvalidOperationException($"{name}: '{line}' failed");
     }
 
     public async ValueTask DisposeAsync()

@@ -23,8 +23,7 @@ public sealed class NamespaceBench : IBenchmark
     public string Name => "namespace";
 
     public string Purpose =>
-        "creates, stats, lists, renames and deletes a second on three nodes: [seconds, default 5] [clients, "
-        + "default 600] [directories, default 1 10 1000]";
+        "creates, stats, lists, renames and deletes per second on three nodes: [seconds, default 5] [clients, default 600] [directories, default 1 10 1000]";
 
     public async Task Run(string[] args)
     {
@@ -170,6 +169,6 @@ public sealed class NamespaceBench : IBenchmark
     private sealed class NothingLeftException : EosException
     {
         public NothingLeftException()
-            : base(Errno.NoEntry, "nothing is left") { }
+            : base(Errno.NoEntry, "no files are left to process") { }
     }
 }

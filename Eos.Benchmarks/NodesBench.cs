@@ -35,7 +35,7 @@ public sealed class NodesBench : IBenchmark
     public string Name => "nodes";
 
     public string Purpose =>
-        "what nodes with disks only cost a gateway: [nodes, default 1000] [disks each, default 10]";
+        "the CPU cost of disk-only nodes for a gateway: [nodes, default 1000] [disks each, default 10]";
 
     public async Task Run(string[] args)
     {
@@ -88,7 +88,7 @@ public sealed class NodesBench : IBenchmark
             return defaultValue;
         return int.TryParse(args[index], out var number) && number >= 1 && number <= max
             ? number
-            : throw new EosException(Errno.Invalid, $"'{args[index]}': a number from 1 to {max} is wanted");
+            : throw new EosException(Errno.Invalid, $"'{args[index]}' is not a number from 1 to {max}");
     }
 
     /// <summary>Prints the medians after one warm-up round.</summary>
@@ -125,7 +125,7 @@ public sealed class NodesBench : IBenchmark
                 .ToImmutableSortedDictionary(StringComparer.Ordinal);
             var answer = await group.Client.DoAsync(new SetConfiguration(null, rows, null), TimeSpan.FromMinutes(1));
             if (answer is not ConfigurationSet)
-                throw new InvalidOperationException($"the cards are not written: {answer}");
+                throw new InvalidOperationException($"failed to write the node infos: {answer}");
         }
     }
 }

@@ -20,8 +20,7 @@ public sealed class RaftBench : IBenchmark
     public string Name => "raft";
 
     public string Purpose =>
-        "[members] [key=value]: entries/s of 130 bytes through one and three Raft members, 50 clients with 1 and "
-        + "64 outstanding; reads/s; CPU time";
+        "[members] [key=value]: entries/s (130 bytes each), reads/s and CPU time for one and three Raft members, with 50 clients and 1 or 64 outstanding requests each";
 
     public async Task Run(string[] args)
     {
@@ -39,14 +38,14 @@ public sealed class RaftBench : IBenchmark
                 await Report.Median($"{members} member(s), 50 clients x {pipeline}, writes", "entries/s", () =>
                     Load(50, pipeline, TimeSpan.FromSeconds(2), group.Write)
                 );
-                Console.WriteLine($"    {group.Cost():N1} us of CPU an entry");
+                Console.WriteLine($"    {group.Cost():N1} us of CPU per entry");
             }
             foreach (var pipeline in new[] { 1, 64 })
             {
                 await Report.Median($"{members} member(s), 50 clients x {pipeline}, reads", "reads/s", () =>
                     Load(50, pipeline, TimeSpan.FromSeconds(2), group.Read)
                 );
-                Console.WriteLine($"    {group.Cost():N1} us of CPU a read");
+                Console.WriteLine($"    {group.Cost():N1} us of CPU per read");
             }
         }
     }

@@ -47,8 +47,7 @@ public sealed class RedisBench : IBenchmark
     public string Name => "redis";
 
     public string Purpose =>
-        "[rounds, default 3] [ours] [beside=CHECKOUT]: commands/s of three nodes over the Redis protocol, and of Redis "
-        + "and etcd in the same run; `ours` leaves those out, `beside` adds the build of another checkout";
+        "[rounds, default 3] [ours] [beside=CHECKOUT]: commands/s of three nodes over the Redis protocol, compared with Redis and etcd; `ours` measures only Eos, `beside` adds the build of another checkout";
 
     public async Task Run(string[] args)
     {
@@ -108,7 +107,7 @@ public sealed class RedisBench : IBenchmark
         var program = Path.GetFullPath(Path.Combine(arg[Beside.Length..], "artifacts", "host", "Eos.Host.dll"));
         return File.Exists(program)
             ? program
-            : throw new EosException(Errno.NoEntry, $"there is no {program}: run ./eos build in that checkout");
+            : throw new EosException(Errno.NoEntry, $"{program} does not exist; run ./eos build in that checkout");
     }
 
     private static string[] RedisArguments(Case c) =>

@@ -15,7 +15,7 @@ internal sealed class RedisServer(ServerProcess process, int port) : IAsyncDispo
     {
         if (!ServerProcess.Exists("redis-server"))
         {
-            Console.Error.WriteLine("redis is left out: needs redis-server (Debian package redis-server)");
+            Console.Error.WriteLine("skipping Redis: redis-server is not installed (Debian package redis-server)");
             return null;
         }
         var port = ServerProcess.FreePorts(1)[0];
@@ -78,7 +78,7 @@ internal sealed class EtcdServers : IAsyncDisposable
         if (!ServerProcess.Exists("etcd") || !ServerProcess.Exists("etcdctl"))
         {
             Console.Error.WriteLine(
-                "etcd is left out: needs etcd and etcdctl (Debian packages etcd-server, etcd-client)"
+                "skipping etcd: etcd or etcdctl is not installed (Debian packages etcd-server, etcd-client)"
             );
             return null;
         }
@@ -116,7 +116,7 @@ internal sealed class EtcdServers : IAsyncDisposable
                 )
             );
         }
-        await ServerProcess.UntilAsync(servers.FindLeaderAsync, "a leader of etcd");
+        await ServerProcess.UntilAsync(servers.FindLeaderAsync, "an etcd leader");
         return servers;
     }
 
@@ -170,7 +170,7 @@ internal sealed class EtcdServers : IAsyncDisposable
                 : response.Headers.TryGetValues("grpc-status", out codes) ? codes.First()
                 : "?";
             if (status != "0")
-                throw new InvalidOperationException($"etcd answered {status}");
+                throw new InvalidOperationException($"etcd returned gRPC status {status}");
             times.Add(Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
         }
         return times;

@@ -23,12 +23,12 @@ public sealed class RootBench : IBenchmark
 
     public string Name => "root";
 
-    public string Purpose => "xrdcp and xrdfs against one node and XRootD's own server: [MiB, default 1024]";
+    public string Purpose => "xrdcp and xrdfs on one node, compared with the XRootD server: [MiB, default 1024]";
 
     public async Task Run(string[] args)
     {
         if (!ServerProcess.Exists("xrdcp"))
-            throw new InvalidOperationException("needs xrdcp and xrdfs (Debian package xrootd-client)");
+            throw new InvalidOperationException("this benchmark requires xrdcp and xrdfs (Debian package xrootd-client)");
         var mebibytes = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : 1024;
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
@@ -66,7 +66,7 @@ public sealed class RootBench : IBenchmark
         var hasLibrary =
             File.Exists(Python) && (await ServerProcess.RunAsync(Python, "-c", "import XRootD; print(1)")).Length > 0;
         if (!hasLibrary)
-            Console.Error.WriteLine("vector reads are left out: they need the Debian package python3-xrootd");
+            Console.Error.WriteLine("skipping vector reads: the Debian package python3-xrootd is not installed");
         var lines = LargeLines.Where(line => hasLibrary || !line.Command.Contains(Python));
         foreach (var (name, command) in lines.Concat(SmallLines))
         {
@@ -106,7 +106,7 @@ public sealed class RootBench : IBenchmark
             "xrdfs $SERVER mkdir $DIR/$ROUND && xrdcp -s -r --parallel 4 small $URL/$ROUND/"
         ),
         ($"download of {SmallFiles} small files", "xrdcp -s -r --parallel 4 $URL/0/small $(mktemp -d -p .)"),
-        ($"{Commands} commands of xrdfs", "sed \"s|%|$DIR/$ROUND|\" commands | xrdfs $SERVER > /dev/null"),
+        ($"{Commands} xrdfs commands", "sed \"s|%|$DIR/$ROUND|\" commands | xrdfs $SERVER > /dev/null"),
     ];
 
     /// <summary>A script that reads random 1 KiB ranges of a file with the library that ROOT uses.</summary>
@@ -143,7 +143,7 @@ public sealed class RootBench : IBenchmark
         await process.WaitForExitAsync();
         return process.ExitCode == 0
             ? clock.Elapsed.TotalSeconds
-            : throw new InvalidOperationException($"{args}: exit code {process.ExitCode}");
+            : throw new InvalidOperationException($"command failed with exit code {process.ExitCode}: {args}");
     }
 
     private static async Task<bool> IsUpAsync(Target target) =>

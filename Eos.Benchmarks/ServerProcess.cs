@@ -70,7 +70,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         while (!await question())
         {
             if (clock.Elapsed > TimeSpan.FromMinutes(2))
-                throw new TimeoutException($"{what}: not within two minutes");
+                throw new TimeoutException($"timed out after two minutes waiting for {what}");
             await timer.WaitForNextTickAsync();
         }
     }

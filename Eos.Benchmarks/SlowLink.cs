@@ -86,7 +86,7 @@ internal sealed class SlowLink : IAsyncDisposable
             return bytes;
         return old.Length == wanted.Length
             ? [.. bytes[..at], .. wanted, .. Swap(bytes[(at + old.Length)..])]
-            : throw new InvalidOperationException("the message would change its length");
+            : throw new InvalidOperationException("the replacement bytes must have the same length as the original bytes");
     }
 
     private async Task AcceptAsync(EndPoint far)

@@ -19,8 +19,7 @@ public sealed class StateBench : IBenchmark
     public string Name => "state";
 
     public string Purpose =>
-        "SET, HSET and GET/s of a member's state, its opening time with 10 thousand keys, and memory; --keys N: "
-        + "only opening, with 10 thousand and with N; --folder F: where";
+        "SET, HSET and GET rates of a member's state, its memory use, and the time to open it with 10,000 keys; --keys N: only the time to open, with 10,000 and N keys; --folder F: the data directory";
 
     public async Task Run(string[] args)
     {
@@ -74,7 +73,7 @@ public sealed class StateBench : IBenchmark
             return batches.Count * size / clock.Elapsed.TotalSeconds;
         });
         var spent = (Environment.CpuUsage.TotalTime - before).TotalMicroseconds / (runs * batches.Count * size);
-        Console.WriteLine($"    {spent:N2} us of processor a command, all threads; {await bench.Memory()}");
+        Console.WriteLine($"    {spent:N2} us of CPU per command, all threads; {await bench.Memory()}");
     }
 
     private static async Task Get(string parent)
@@ -104,8 +103,7 @@ public sealed class StateBench : IBenchmark
             return 300_000 / clock.Elapsed.TotalSeconds;
         });
         Console.WriteLine(
-            $"    {(Environment.CpuUsage.TotalTime - before).TotalMicroseconds / (runs * 300_000):N2} us of "
-                + "processor a command, all threads"
+            $"    {(Environment.CpuUsage.TotalTime - before).TotalMicroseconds / (runs * 300_000):N2} us of CPU per command, all threads"
         );
     }
 
@@ -115,7 +113,7 @@ public sealed class StateBench : IBenchmark
         var clock = Stopwatch.StartNew();
         await bench.Fill(keys);
         Console.WriteLine($"{keys:N0} new keys were set in {clock.Elapsed.TotalSeconds:N1} s");
-        await Report.Median($"opening a state of {keys:N0} keys, until the first answer", "ms", async () =>
+        await Report.Median($"opening a state of {keys:N0} keys, until the first response", "ms", async () =>
         {
             bench.Close();
             var opening = Stopwatch.StartNew();
@@ -218,7 +216,7 @@ public sealed class StateBench : IBenchmark
             var answer = new TaskCompletionSource<KvFate>(TaskCreationOptions.RunContinuationsAsynchronously);
             Ask([new KvReading(new UserReads([new Request([Ascii("get"), key])]), answer.SetResult)]);
             if (((Replies)(await answer.Task).Outcome!).Values[0] is not Reply.BulkString)
-                throw new InvalidOperationException("the key is gone");
+                throw new InvalidOperationException("a key that was set is missing from the state");
         }
 
         public async Task<string> Memory()
@@ -248,10 +246,10 @@ public sealed class StateBench : IBenchmark
         void IStateMachineOwner.Kept(SnapshotInfo snapshot) { }
 
         void IStateMachineOwner.ReadAgain(LogIndex from, Action<IReadOnlyList<LogBatch>> found) =>
-            throw new IOException("a benchmark keeps no log: it ends when its disk fails");
+            throw new IOException("cannot recover from a disk failure: the benchmark keeps no log to replay");
 
         void IStateMachineOwner.Disk(Exception? trouble) =>
-            Console.WriteLine($"    disk: {trouble?.Message ?? "works again"}");
+            Console.WriteLine($"    disk: {trouble?.Message ?? "recovered"}");
 
         void IStateMachineOwner.Snapshots(Exception? trouble) { }
 

@@ -28,7 +28,7 @@ public sealed class StoredDirectoryBench : IBenchmark
 
     public string Name => "directory-stored";
 
-    public string Purpose => "one directory on the Raft journal: waking, creates a second, a list of it in its sleep";
+    public string Purpose => "one directory on the Raft journal: activation time, creates per second, and listing while passivated";
 
     public async Task Run(string[] args)
     {
@@ -85,7 +85,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                     )
                 )
             );
-            await ListAsync("in its sleep", reader, after => new Peek(
+            await ListAsync("while passivated", reader, after => new Peek(
                 DirectoryBench.Id,
                 new OpId(Guid.Empty, 1),
                 after,
@@ -94,8 +94,8 @@ public sealed class StoredDirectoryBench : IBenchmark
 
             var before = GC.GetTotalMemory(forceFullCollection: true);
             var directory = await WakeAsync("", parts);
-            Line(size, "memory after it", (GC.GetTotalMemory(forceFullCollection: true) - before) / 1024.0, "KiB");
-            await ListAsync($"awake, with {parts.MostClean >> 20} MiB for its pages", directory, after => new ReadPage(
+            Line(size, "memory after activation", (GC.GetTotalMemory(forceFullCollection: true) - before) / 1024.0, "KiB");
+            await ListAsync($"while active, with a {parts.MostClean >> 20} MiB page cache", directory, after => new ReadPage(
                 DirectoryBench.Id,
                 new OpId(Guid.Empty, 3),
                 after,
@@ -105,7 +105,7 @@ public sealed class StoredDirectoryBench : IBenchmark
 
             before = GC.GetTotalMemory(forceFullCollection: true);
             directory = await WakeAsync(" again", parts with { MostClean = 1 << 30 });
-            await ListAsync("awake, with 1 GiB for its pages", directory, after => new ReadPage(
+            await ListAsync("while active, with a 1 GiB page cache", directory, after => new ReadPage(
                 DirectoryBench.Id,
                 new OpId(Guid.Empty, 3),
                 after,
@@ -114,17 +114,17 @@ public sealed class StoredDirectoryBench : IBenchmark
             if (size > 0)
                 Line(
                     size,
-                    "memory with all entries in it, for each",
+                    "memory per entry with all entries loaded",
                     (double)(GC.GetTotalMemory(forceFullCollection: true) - before) / size,
                     "bytes"
                 );
             var next = size;
             await RatesAsync("in order", i => $"file.{i:d9}");
-            await RatesAsync("in any order", i =>
+            await RatesAsync("in random order", i =>
                 $"file.{unchecked((uint)i * 2654435761) % (uint)(size > 0 ? size : 1_000_000):d9}.{i}"
             );
             await directory.GracefulStop(Timeout, new Stop());
-            await WakeAsync(" after creates of names in any order", parts);
+            await WakeAsync(" after random-order creates", parts);
 
             async Task<IActorRef> WakeAsync(string when, DirectoryParts with)
             {
@@ -134,7 +134,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                     new Lookup(DirectoryBench.Id, new OpId(Guid.Empty, 2), $"file.{size / 2:d9}", null),
                     Timeout
                 );
-                Line(size, $"waking{when} to the first answer", clock.Elapsed.TotalMilliseconds, "ms");
+                Line(size, $"activation{when}, until the first response", clock.Elapsed.TotalMilliseconds, "ms");
                 return woken;
             }
 
@@ -157,7 +157,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                     $"listed {how}",
                     names / clock.Elapsed.TotalSeconds,
                     FormattableString.Invariant(
-                        $"names/s, objects took at most {peak.Grown >> 20} MiB more than before"
+                        $"names/s, peak heap growth {peak.Grown >> 20} MiB"
                     )
                 );
             }
@@ -176,15 +176,14 @@ public sealed class StoredDirectoryBench : IBenchmark
                 var cpu = (self.TotalProcessorTime - spent) / (Report.Rounds * Creates);
                 var first = _first.TryAdd(how, rate)
                     ? ""
-                    : FormattableString.Invariant($", {100 * rate / _first[how]:F0} % of the first size's");
+                    : FormattableString.Invariant($", {100 * rate / _first[how]:F0} % of the rate for the first size");
                 Line(
                     size,
-                    $"creates of names {how}, {OnTheirWay} on their way",
+                    $"creates of names {how}, {OnTheirWay} in flight",
                     rate,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"creates/s{first}, CPU {cpu.TotalMicroseconds:F0} us, "
-                            + $"{(Written() - written) / (Report.Rounds * Creates):N0} bytes written for each"
+                        $"creates/s{first}, CPU {cpu.TotalMicroseconds:F0} us, {(Written() - written) / (Report.Rounds * Creates):N0} bytes written per create"
                     )
                 );
             }

@@ -22,7 +22,7 @@ public sealed class StreamBench : IBenchmark
     public string Name => "streams";
 
     public string Purpose =>
-        "a large file through the client's streams, beside PutAsync and GetAsync: [MiB, default 1024]";
+        "a large file through the client's streams, compared with PutAsync and GetAsync: [MiB, default 1024]";
 
     public async Task Run(string[] args)
     {
@@ -41,7 +41,7 @@ public sealed class StreamBench : IBenchmark
             foreach (
                 var (name, length) in new[]
                 {
-                    ("write, size announced", (ulong?)mebibytes << 20),
+                    ("write, size known", (ulong?)mebibytes << 20),
                     ("write, size unknown", null),
                 }
             )

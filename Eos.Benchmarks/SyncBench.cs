@@ -11,12 +11,12 @@ public sealed class SyncBench : IBenchmark
 
     public string Name => "sync";
 
-    public string Purpose => "small files by eos sync, beside rclone by S3: [files, default 10000]";
+    public string Purpose => "small files with eos sync, compared with rclone over S3: [files, default 10000]";
 
     public async Task Run(string[] args)
     {
         var node = Environment.GetEnvironmentVariable("EOS_NODE")
-            ?? throw new InvalidOperationException("run it by ./eos bench sync");
+            ?? throw new InvalidOperationException("EOS_NODE is not set; run this benchmark with ./eos bench sync");
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
         {

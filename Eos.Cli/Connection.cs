@@ -38,7 +38,7 @@ internal static class Connection
         {
             throw new EosException(
                 Errno.NoNetwork,
-                "no instance runs on this machine: start one with 'eos up', or name one with --mgm or EOS_MGM_URL"
+                "no instance is running on this machine; start one with 'eos up', or specify one with --mgm or EOS_MGM_URL"
             );
         }
     }
@@ -88,8 +88,7 @@ internal static class Connection
         {
             throw new EosException(
                 Errno.Invalid,
-                $"X509_USER_CERT and X509_USER_KEY must name a certificate and its key in PEM, "
-                    + $"without a password: {e.Message}"
+                $"X509_USER_CERT and X509_USER_KEY must name a PEM certificate and its unencrypted key: {e.Message}"
             );
         }
     }

@@ -73,13 +73,13 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
             if (!http.HasOwnAuthority || tls.CertificatePath.Length > 0)
                 _ = new ServerCertificate(tls, SystemClock.Instance, NullLogger.Instance);
         }
-        return "all keys are known, and all values in range";
+        return "all keys are known and all values are in range";
     }
 
     private string CheckData()
     {
         if (IsRunning)
-            Say("warning", "data", $"a node runs in {options.Data}; its ports are not tested");
+            Say("warning", "data", $"a node is running in {options.Data}, so its ports are not tested");
         return Writable(options.Data);
     }
 
@@ -132,7 +132,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
             ? Writable(disk.Path)
             : throw new EosException(
                 Errno.NoDevice,
-                $"{disk.Path} has not the label of filesystem {disk.Id}: is it mounted?"
+                $"{disk.Path} does not have the label of filesystem {disk.Id}; is it mounted?"
             );
 
     private string CheckNew(string disk, IReadOnlyList<string> all)
@@ -140,9 +140,9 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         DiskPaths.Check(disk, all);
         var mount = MountOf(disk);
         if (mount == "/")
-            Say("warning", "disk", $"{disk} lies on the root filesystem: is its disk mounted?");
+            Say("warning", "disk", $"{disk} is on the root filesystem; is its disk mounted?");
         else if (all.FirstOrDefault(other => other != disk && MountOf(other) == mount) is { } twin)
-            Say("warning", "disk", $"{disk} and {twin} are on one filesystem, whose space is then counted twice");
+            Say("warning", "disk", $"{disk} and {twin} are on the same filesystem, so its space is counted twice");
         return Writable(disk);
     }
 
@@ -184,28 +184,28 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
                     Fail(
                         "clock",
                         Errno.Invalid,
-                        $"it is {off.Value.TotalSeconds:0} s off that of {other}: run chrony or ntpd"
+                        $"the clock differs from {other} by {off.Value.TotalSeconds:0} s; run chrony or ntpd"
                     );
                 else if (off is not null)
-                    Say("ok", "clock", $"it agrees with that of {other}");
+                    Say("ok", "clock", $"the clock agrees with {other}");
             }
             catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
             {
-                Say("warning", "clock", $"{other} does not answer, so the clocks are not compared");
+                Say("warning", "clock", $"{other} does not respond, so the clocks were not compared");
             }
         }
         var built = File.GetLastWriteTimeUtc(typeof(NodeCheck).Assembly.Location);
         if (DateTime.UtcNow < built.AddDays(-1))
-            Fail("clock", Errno.Invalid, $"it shows {DateTime.UtcNow:u}, which is before this program was built");
+            Fail("clock", Errno.Invalid, $"the time is {DateTime.UtcNow:u}, which is before this program was built");
         else
-            Say("ok", "clock", $"it shows {DateTime.UtcNow:u}");
+            Say("ok", "clock", $"the time is {DateTime.UtcNow:u}");
     }
 
     private void CheckLimits()
     {
         var (files, memory) = (ProcessLimits.OpenFiles, ProcessLimits.Memory);
         var more = files < EnoughFiles ? $": raise ulimit -n to {EnoughFiles} or more" : "";
-        Say(more.Length > 0 ? "warning" : "ok", "limits", $"{files} files may be open{more}");
+        Say(more.Length > 0 ? "warning" : "ok", "limits", $"the open file limit is {files}{more}");
         Say(memory < EnoughMemory ? "warning" : "ok", "limits", $"{memory >> 20} MiB of memory");
     }
 

@@ -18,12 +18,12 @@ public static class RestoreCommand
     {
         var at = args.ToList().IndexOf("--from");
         if (at < 0 || at + 1 == args.Count)
-            throw new ConfigurationException("--from is missing: the folder of a checkpoint, or of a member");
+            throw new ConfigurationException("--from is missing; specify the directory of a checkpoint or of a member");
         var from = Path.GetFullPath(args[at + 1]);
         var options = HostOptions.Parse([.. args.Take(at), .. args.Skip(at + 2)]);
         if (options.Members is not [var member])
             throw new ConfigurationException(
-                "restore needs one --member: the remoting address of the node that will run on the data folder"
+                "restore requires exactly one --member: the remoting address of the node that will use the data directory"
             );
         return await RunAsync(from, options, member, replaces: false);
     }
@@ -90,8 +90,8 @@ public static class RestoreCommand
             StableStorage.FlushFolder(folder.Path);
         }
         var next = replaces
-            ? "start this node, and let each other one come back by 'eos server --rejoin'"
-            : $"every node of it needs eos.qdb.cluster = {settings.Qdb.Cluster}";
+            ? "start this node, then rejoin each of the other nodes with 'eos server --rejoin'"
+            : $"set eos.qdb.cluster = {settings.Qdb.Cluster} on every node of the new group";
         return $"""
             restored the group {order.Cluster} of {order.Member} in {place}
             from {from}

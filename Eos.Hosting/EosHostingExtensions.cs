@@ -151,7 +151,7 @@ public static class EosHostingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Setups.OfType<EosSetup>().Any()
             ? throw new ConfigurationException(
-                "WithEos or WithEosProxy is called twice: an actor system has one of them"
+                "WithEos or WithEosProxy is called twice: an actor system allows only one such call"
             )
             : builder.WithClustering().AddSetup(setup);
     }

@@ -74,7 +74,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if (!node.IsRemoved)
             await CheckAsync(node, request.Caller, needs);
         if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
-            throw new EosException(Errno.AccessDenied, "it is no program");
+            throw new EosException(Errno.AccessDenied, "the file is not executable");
     }
 
     public Task ReadLinkAsync(FuseRequest request)

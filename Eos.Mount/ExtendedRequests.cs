@@ -57,7 +57,7 @@ internal sealed class ExtendedRequests(MountParts parts)
             var acl = AclAttributes.Decode(bytes.Span);
             // This ACL only sets the mode, and programs fall back to chmod after ENOTSUP.
             if (stored == PosixAcl.AccessKey && !acl.IsExtended && await FindAclAsync(request, stored) is null)
-                throw new EosException(Errno.NotSupported, "the mode says it all");
+                throw new EosException(Errno.NotSupported, "the ACL is equivalent to the file mode; use chmod");
             (key, value) = (stored, $"{acl}");
         }
         if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
@@ -65,7 +65,7 @@ internal sealed class ExtendedRequests(MountParts parts)
         if (parts.Nodes[request.Node].Unnamed is { Attributes: var unstored } && IsStored(key))
         {
             if ((flags & OnlyNew) != 0 && unstored.ContainsKey(key))
-                throw new EosException(Errno.Exists, $"'{key}' is set");
+                throw new EosException(Errno.Exists, $"attribute '{key}' already exists");
             if (unstored.Sum(one => one.Key.Length + one.Value.Length) + value.Length > AttributeRules.MaxAll)
                 throw new EosException(Errno.NoSpace, "the attributes are too large");
             unstored[key] = value;
@@ -112,7 +112,7 @@ internal sealed class ExtendedRequests(MountParts parts)
     private static bool IsStored(string key) =>
         key.StartsWith("user.", StringComparison.Ordinal) || key.StartsWith("sys.", StringComparison.Ordinal);
 
-    private static EosException Missing(string key) => new(Errno.NoData, $"'{key}' is not set");
+    private static EosException Missing(string key) => new(Errno.NoData, $"attribute '{key}' is not set");
 
     /// <param name="room">The size of the caller's buffer, or 0 to query the required size.</param>
     private static void Answer(FuseRequest request, uint room, byte[] value)
@@ -130,7 +130,7 @@ internal sealed class ExtendedRequests(MountParts parts)
         var node = parts.Nodes[request.Node];
         return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
             ? parts.Finder.LocateAsync(node, request.Caller)
-            : throw new EosException(Errno.NotSupported, $"'{key}' can't be stored");
+            : throw new EosException(Errno.NotSupported, $"attribute '{key}' is not supported on this file");
     }
 
     /// <summary>Returns an ACL or null. Entries without attributes need no request, which helps <c>ls -l</c>.</summary>

@@ -202,14 +202,14 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         {
             var mayEnd = wanted.Range.IsOfFlock && pause < ClosingLockPause && locks.FindLocalConflict(wanted) is null;
             if (request.Opcode == Opcode.SetLock && !mayEnd)
-                throw new EosException(Errno.TryAgain, "it is locked");
+                throw new EosException(Errno.TryAgain, "the file is locked");
 
             // `flock` releases the old lock first; otherwise two holders of a shared lock would deadlock.
             if (wanted.Range.IsOfFlock && request.Opcode != Opcode.SetLock)
                 await locks.ReleaseAsync(wanted);
             await Task.Delay(pause);
             if (request.IsInterrupted && request.Opcode != Opcode.SetLock)
-                throw new EosException(Errno.Interrupted, "the caller has got a signal");
+                throw new EosException(Errno.Interrupted, "interrupted by a signal");
         }
 
         if (!request.Answer())

@@ -69,7 +69,7 @@ internal sealed class FileSystem
         foreach (var task in _files.Inherit())
             Track(task);
         if (_parts.Unanswered.TakeOver() is > 0 and var failed)
-            _parts.Log($"{failed} calls have failed with the last worker: this kernel does not repeat them");
+            _parts.Log($"{failed} calls failed when the previous worker exited, because this kernel cannot resend them");
     }
 
     /// <inheritdoc cref="OpenFiles.ReportOpensAsync"/>

@@ -116,13 +116,13 @@ internal sealed class MountSession(
         }
 
         if (end == evicted.Task)
-            log($"an administrator has evicted it: {await evicted.Task}");
+            log($"evicted by an administrator: {await evicted.Task}");
         if (end != receiving)
             await Fusermount.LeaveAsync(options.Folder, log);
         var isStored = await EndsWithinAsync(_loop.Tasks.StartNew(system.EndAsync).Unwrap(), WaitTimeout);
         supervisor.Send(MessageKind.Ended);
         if (!isStored)
-            throw new EosException(Errno.TimedOut, "the instance does not answer: changes of open files may be lost");
+            throw new EosException(Errno.TimedOut, "the instance does not respond; changes to open files may be lost");
 
         async Task LeaveAsync()
         {
@@ -159,7 +159,7 @@ internal sealed class MountSession(
         if (isToLeave)
             return;
 
-        log($"its supervisor has died; it ends with its worker {Environment.ProcessId}, and can't be upgraded");
+        log($"the supervisor has died; the mount cannot be upgraded and ends when worker {Environment.ProcessId} exits");
         await Task.Delay(Timeout.Infinite);
     }
 
@@ -194,7 +194,7 @@ internal sealed class MountSession(
         {
             throw new EosException(
                 e.HResult == (int)Errno.AccessDenied ? Errno.AccessDenied : Errno.NoEntry,
-                $"--spool: no file can be made in {folder}"
+                $"--spool: cannot create files in {folder}"
             );
         }
     }
@@ -202,7 +202,7 @@ internal sealed class MountSession(
     private async Task<T> InTimeAsync<T>(Task<T> answer)
     {
         if (!await EndsWithinAsync(Task.WhenAny(answer, _toldToStop.Task), WaitTimeout))
-            throw new EosException(Errno.NoNetwork, $"no node has answered within {WaitTimeout.TotalSeconds} s");
+            throw new EosException(Errno.NoNetwork, $"no node responded within {WaitTimeout.TotalSeconds} s");
         return answer.IsCompleted ? await answer : throw new EosException(Errno.Interrupted, "mount: interrupted");
     }
 
@@ -210,7 +210,7 @@ internal sealed class MountSession(
     private static async Task<EosException?> FindDistrustAsync(EosClient client)
     {
         if (client.Claim.Token.Length > 0 && !LoginText.IsOne(client.Claim.Token))
-            return new EosException(Errno.Invalid, "--allow-other would give the token's rights to all users");
+            return new EosException(Errno.Invalid, "--allow-other cannot be used with a token, because all users would get the token's rights");
 
         try
         {

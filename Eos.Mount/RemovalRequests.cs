@@ -108,7 +108,7 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
         }
         catch (Exception failure) when (failure is EosException or IOException)
         {
-            parts.Log($"{NodeTable.PathOf(file.Node)}: programs that have it open lose it: {failure.Message}");
+            parts.Log($"{NodeTable.PathOf(file.Node)}: cannot keep the data for programs that have the file open: {failure.Message}");
         }
     }
 }

@@ -134,7 +134,7 @@ internal static class OwnCommands
         new CommandLine(
             new Session(
                 Terminal.OfThisProcess(),
-                _ => throw new InvalidOperationException("nobody is asked"),
+                _ => throw new InvalidOperationException("this command tree only describes commands and cannot connect"),
                 Names.OfThisMachine
             )
         ).Root;

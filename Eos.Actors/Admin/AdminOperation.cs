@@ -88,12 +88,12 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 case AdminVerdict.Read read:
                     var reply = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(read.Prefix));
                     if (reply is not InstanceProtocol.Rows rows)
-                        return new Unknown(Op, "the configuration can't be read now");
+                        return new Unknown(Op, "the configuration could not be read: the metadata store does not respond");
                     end = read.Decide(rows.Values);
                     break;
                 case AdminVerdict.Consult consult:
                     if (await ConsultAsync(consult) is not { } decided)
-                        return new Unknown(Op, "the group does not answer");
+                        return new Unknown(Op, "the metadata store does not respond");
                     end = decided;
                     break;
                 case AdminVerdict.Alter alter:
@@ -105,7 +105,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 case AdminVerdict.No no:
                     return Refuse(no.Why);
                 default:
-                    throw new InvalidOperationException($"no way to carry out {end.GetType().Name}");
+                    throw new InvalidOperationException($"unhandled verdict {end.GetType().Name}");
             }
         }
     }
@@ -114,7 +114,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
     private async Task<AdminVerdict?> ConsultAsync(AdminVerdict.Consult consult)
     {
         if (Facts.Roster() is null)
-            return AdminVerdict.Refuse(Errno.NotSupported, "an embedded instance keeps no list of its nodes");
+            return AdminVerdict.Refuse(Errno.NotSupported, "an embedded instance has no node list");
         while (await Context.ReadRosterAsync() is { } roster)
         {
             var decided = consult.Decide(roster);

@@ -80,7 +80,7 @@ internal static class ConfigVerbs
         {
             var old = found.GetValueOrDefault(InstanceRows.Text + InstanceRows.Saved + name);
             if (old is not null && !f.Has("force"))
-                return Refuse(Errno.Exists, $"there is a configuration '{name}'; -f replaces it");
+                return Refuse(Errno.Exists, $"configuration '{name}' already exists; use -f to replace it");
             return Change(
                 now =>
                 {
@@ -133,12 +133,12 @@ internal static class ConfigVerbs
             return WrongName(name);
         var (values, wrong) = ConfigText.ReadLines(f.Request.Arguments.Skip(1));
         if (wrong is not null)
-            return Refuse(Errno.Invalid, $"'{wrong}' is not 'section:key => value'");
+            return Refuse(Errno.Invalid, $"'{wrong}' is not of the form 'section:key => value'");
         return Look(InstanceRows.Text + InstanceRows.Saved + name, found =>
         {
             var old = found.GetValueOrDefault(InstanceRows.Text + InstanceRows.Saved + name);
             if (old is not null && !f.Has("force"))
-                return Refuse(Errno.Exists, $"there is a configuration '{name}'; -f replaces it");
+                return Refuse(Errno.Exists, $"configuration '{name}' already exists; use -f to replace it");
             return Change(
                 now =>
                     now.Name == name ? Revision.Refuse(Errno.Busy, $"'{name}' is the configuration in use")
@@ -174,7 +174,7 @@ internal static class ConfigVerbs
             f.Word(0) is { Length: > 0 } arg
             && !uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out _)
         )
-            return Refuse(Errno.Invalid, $"'{arg}' is no number of lines");
+            return Refuse(Errno.Invalid, $"'{arg}' is not a valid number of lines");
         var count =
             f.Word(0).Length > 0
                 ? (int)Math.Min(uint.Parse(f.Word(0), CultureInfo.InvariantCulture), int.MaxValue)
@@ -232,5 +232,5 @@ internal static class ConfigVerbs
         name.Length is > 0 and <= 128 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
     private static AdminVerdict WrongName(string name) =>
-        Refuse(Errno.Invalid, $"'{name}' is no name of a configuration: letters, digits, . - and _ only");
+        Refuse(Errno.Invalid, $"'{name}' is not a valid configuration name; use only letters, digits, '.', '-' and '_'");
 }

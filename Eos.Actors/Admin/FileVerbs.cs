@@ -32,7 +32,7 @@ internal static class FileVerbs
         )
             return Refuse(
                 Errno.Invalid,
-                $"'{number}' is no number of versions: 0 removes all, -1 does what the directory says"
+                $"'{number}' is not a valid number of versions; 0 removes all, and -1 uses the directory's setting"
             );
         return Run(facts => new PurgeFileOperation(f.Request, f.Word(0), keep < 0 ? null : keep, f.Who, facts));
     }
@@ -49,7 +49,7 @@ internal static class FileVerbs
                 out var seconds
             )
         )
-            return Refuse(Errno.Invalid, $"'{life}' is no lifetime in seconds");
+            return Refuse(Errno.Invalid, $"'{life}' is not a valid lifetime in seconds");
         LockRules.Audience? audience = wanted switch
         {
             "" => LockRules.Audience.Owner,
@@ -59,6 +59,6 @@ internal static class FileVerbs
         };
         return audience is { } whom
             ? Run(facts => new LockOperation(f.Request, f.Word(0), whom, TimeSpan.FromSeconds(seconds), f.Who, facts))
-            : Refuse(Errno.Invalid, $"'{wanted}' is no audience: user and app are");
+            : Refuse(Errno.Invalid, $"'{wanted}' is not a valid audience; use user or app");
     }
 }

@@ -37,16 +37,16 @@ internal static class MapVerbs
         if (f.Request.Arguments.Length != 2 || Wrong(source) || Wrong(destination))
             return Refuse(
                 Errno.Invalid,
-                "map link takes two absolute paths without blanks, backslashes, '/./' and '/../'"
+                "map link takes two absolute paths without spaces, backslashes, '/./' or '/../'"
             );
         var from = PathMap.Ended(source);
         var to = PathMap.Ended(destination);
         if (from == "/")
-            return Refuse(Errno.Invalid, "the root can't be mapped");
+            return Refuse(Errno.Invalid, "the root directory can't be mapped");
         return Change(
             now =>
                 now[PathMap.Section, from] is { } there && there != to
-                    ? Instance.Revision.Refuse(Errno.Exists, $"{from} is mapped to {there}")
+                    ? Instance.Revision.Refuse(Errno.Exists, $"{from} is already mapped to {there}")
                     : Instance.Revision.Set(PathMap.Section, from, to),
             $"success: added mapping '{source}' => '{destination}'"
         );

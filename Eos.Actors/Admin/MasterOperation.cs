@@ -26,7 +26,7 @@ public sealed class MasterOperation(IMasterRequest request, VirtualIdentity who,
                 SetMasterFailover x => new MasterProtocol.SetFailover(x.On),
                 ClearMasterLog => new MasterProtocol.ClearLog(),
                 ReadMasterLog => new MasterProtocol.ReadLog(),
-                _ => throw new InvalidOperationException($"no order for {request.GetType().Name}"),
+                _ => throw new InvalidOperationException($"unhandled master request {request.GetType().Name}"),
             }
         );
         return reply switch
@@ -36,7 +36,7 @@ public sealed class MasterOperation(IMasterRequest request, VirtualIdentity who,
             MasterProtocol.Log x => new MasterLog(Op, x.Lines),
             MasterProtocol.NotDone x => Refuse(x.Why, x.Text),
             _ => throw new InvalidOperationException(
-                $"{reply.GetType().Name} is no answer to {request.GetType().Name}"
+                $"unexpected reply {reply.GetType().Name} to {request.GetType().Name}"
             ),
         };
     }

@@ -26,7 +26,7 @@ internal static class MotdVerbs
     {
         var text = f.Word(0).Replace("\r", "", StringComparison.Ordinal).TrimEnd('\n');
         if (text.Length > Longest)
-            return Refuse(Errno.TooBig, $"a message of the day has at most {Longest} characters");
+            return Refuse(Errno.TooBig, $"the message of the day can have at most {Longest} characters");
         var stored = Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
         return text.Length == 0
             ? Change(_ => Instance.Revision.Remove(Section, Key), "success: removed the message of the day")

@@ -32,27 +32,27 @@ internal static class NsVerbs
         new("ns", "cache drop", AdminRight.Root, _ =>
             Broadcast(
                 new UpkeepProtocol.Forget(default),
-                "success: directories sleep, and gateways have forgotten them"
+                "success: unloaded directories and cleared gateway caches"
             )
         ),
         new("ns", "cache drop-single-container", AdminRight.Root, f =>
             Number(f.Word(0)) is { } id and > 0
                 ? Broadcast(
                     new UpkeepProtocol.Forget(new DirectoryId(id)),
-                    $"success: container {id} sleeps, and gateways have forgotten it"
+                    $"success: unloaded container {id} and removed it from gateway caches"
                 )
-                : Refuse(Errno.Invalid, $"'{f.Word(0)}' is no container id")
+                : Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid container id")
         ),
         new("ns", "cache drop-single-file", AdminRight.Root, _ =>
-            Refuse(Errno.NotSupported, "a file is kept by its directory: ns cache drop-single-container drops that")
+            Refuse(Errno.NotSupported, "files are cached with their directory; use 'ns cache drop-single-container'")
         ),
         new("ns", "reserve-ids", AdminRight.Root, ReserveIds),
         new("ns", "compact", AdminRight.Root, Compact),
         new("ns", "compact status", AdminRight.Everybody, _ =>
             AskThisNode(UpkeepProtocol.Name, new UpkeepProtocol.Ask(), answers => Say(StatusOf(answers)))
         ),
-        None("mutex", "there is no lock over the namespace: each directory is an actor"),
-        None("behaviour", "no behaviour of the namespace can be changed"),
+        None("mutex", "there is no global namespace lock; each directory is an actor"),
+        None("behaviour", "the namespace has no configurable behaviours"),
     ];
 
     private static AdminVerb None(string verb, string why) =>
@@ -66,7 +66,7 @@ internal static class NsVerbs
         if (f.Has("files"))
             return Refuse(
                 Errno.NotSupported,
-                "files are kept by their directories: there is no cache of files to size"
+                "there is no separate file cache to size; files are cached with their directories"
             );
         if (
             !uint.TryParse(f.Option("directories"), NumberStyles.None, CultureInfo.InvariantCulture, out var max)
@@ -75,7 +75,7 @@ internal static class NsVerbs
             return Refuse(Errno.Invalid, "ns cache set -d takes a number from 16 to 100000000");
         return Broadcast(
             new UpkeepProtocol.Remember(max),
-            $"success: gateways remember at most {max} directories, until they end,"
+            $"success: gateways cache at most {max} directories, until they restart,"
         );
     }
 
@@ -105,9 +105,9 @@ internal static class NsVerbs
         if (f.Word(0) != "on" || f.Request.Arguments.Length > 4)
             return Refuse(Errno.Invalid, "ns compact takes: off, or on [delay [interval [type]]]");
         if (Seconds(f.Word(1)) is not { } delay || Seconds(f.Word(2)) is not { } interval)
-            return Refuse(Errno.Invalid, "delay and interval are seconds");
+            return Refuse(Errno.Invalid, "delay and interval must be numbers of seconds");
         if (f.Word(3).Length > 0 && !Types.Contains(f.Word(3)))
-            return Refuse(Errno.Invalid, $"'{f.Word(3)}' is none of {string.Join(' ', Types)}");
+            return Refuse(Errno.Invalid, $"unknown type '{f.Word(3)}'; use one of {string.Join(' ', Types)}");
         return Set(
             new UpkeepProtocol.Set(true, delay, interval),
             string.Create(
@@ -120,7 +120,7 @@ internal static class NsVerbs
 
     private static AdminVerdict Set(UpkeepProtocol.Set wish, string line) =>
         AskNodes(UpkeepProtocol.Name, wish, answers =>
-            answers.IsEmpty ? Refuse(Errno.TryAgain, "no node has answered") : Say(line)
+            answers.IsEmpty ? Refuse(Errno.TryAgain, "no node responded") : Say(line)
         );
 
     private static string StatusOf(IEnumerable<INodeReply> answers) =>

@@ -45,15 +45,15 @@ internal static class RouteVerbs
         var path = PathMap.Ended(f.Word(0));
         var endpoints = Endpoint.Parse(f.Word(1));
         if (f.Request.Arguments.Length != 2 || !PathMap.IsPlain(path))
-            return Refuse(Errno.Invalid, "a routed path is absolute, without blanks, backslashes, '/./' and '/../'");
+            return Refuse(Errno.Invalid, "route link takes an absolute path without spaces, backslashes, '/./' or '/../', and a list of endpoints");
         if (endpoints.IsEmpty)
-            return Refuse(Errno.Invalid, $"'{f.Word(1)}': endpoints are host[:port[:http-port]], with commas between");
+            return Refuse(Errno.Invalid, $"'{f.Word(1)}' is not a comma-separated list of host[:port[:http-port]]");
         if ($"/eos/{f.Settings.Instance}/".StartsWith(path, StringComparison.Ordinal))
-            return Refuse(Errno.Invalid, $"{path} has this instance in it, and can't be elsewhere");
+            return Refuse(Errno.Invalid, $"{path} contains this instance's own directory and can't be routed elsewhere");
         return Change(
             now =>
                 now[Endpoint.Section, path] is { } there && there != string.Join(',', endpoints)
-                    ? Revision.Refuse(Errno.Exists, $"{path} is routed to {there}")
+                    ? Revision.Refuse(Errno.Exists, $"{path} is already routed to {there}")
                     : Revision.Set(Endpoint.Section, path, string.Join(',', endpoints)),
             $"success: routed '{path}' to {string.Join(',', endpoints)}"
         );

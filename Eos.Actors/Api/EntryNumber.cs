@@ -31,7 +31,7 @@ public readonly record struct EntryNumber(FileId? File, DirectoryId? Directory)
         var digits = text[(colon + 1)..];
         var style = kind.Contains('x') ? NumberStyles.AllowHexSpecifier : NumberStyles.None;
         if (!ulong.TryParse(digits, style, CultureInfo.InvariantCulture, out var number) || number == 0)
-            return (default, new Refusal(Errno.Invalid, $"'{text}' is no number of a file or directory"));
+            return (default, new Refusal(Errno.Invalid, $"'{text}' is not a valid file or directory id"));
         return (
             kind[0] switch
             {

@@ -132,7 +132,7 @@ public static class SignedToken
         if (token.Generation != generation)
             return No(
                 Errno.AccessDenied,
-                $"the token is of generation {token.Generation}, this instance accepts {generation}"
+                $"the token has generation {token.Generation}, but this instance accepts only generation {generation}"
             );
         return token.Expires <= now ? No(Errno.KeyExpired, "the token has expired") : new TokenCheck(token, null);
     }

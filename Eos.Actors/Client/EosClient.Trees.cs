@@ -165,7 +165,7 @@ public sealed partial class EosClient
             }
             catch (OperationCanceledException) when (silence.IsCancellationRequested && !cancel.IsCancellationRequested)
             {
-                throw new EosException(Errno.NoNetwork, "no gateway answered in time");
+                throw new EosException(Errno.NoNetwork, "no gateway responded in time");
             }
             silence.CancelAfter(Timeout.InfiniteTimeSpan);
             if (replies.Current is IFinal)

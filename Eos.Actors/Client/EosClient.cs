@@ -373,14 +373,14 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                     case T answer:
                         return answer;
                     default:
-                        throw new EosException(Errno.BadMessage, $"unexpected answer {reply.GetType().Name}");
+                        throw new EosException(Errno.BadMessage, $"unexpected response {reply.GetType().Name}");
                 }
             }
             throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
-            throw new EosException(Errno.NoNetwork, "no gateway answered in time");
+            throw new EosException(Errno.NoNetwork, "no gateway responded in time");
         }
     }
 }

@@ -56,14 +56,14 @@ public sealed class EosClientOptions
         if (Endpoints is not { Count: > 0 })
             return $"{nameof(Endpoints)} needs at least one address, such as https://host:8443";
         foreach (var endpoint in Endpoints.Where(endpoint => !IsHttp(endpoint) && !IsRemoting(endpoint)))
-            return $"'{endpoint}' is none of http://HOST:PORT, https://HOST:PORT and akka.tcp://HOST:PORT";
+            return $"'{endpoint}' must have the form http://HOST:PORT, https://HOST:PORT or akka.tcp://HOST:PORT";
         if (Timeout <= TimeSpan.Zero || Timeout > TimeSpan.FromDays(1))
-            return $"{nameof(Timeout)} must be positive, and at most a day";
+            return $"{nameof(Timeout)} must be positive and at most one day, but is {Timeout}";
         if (string.IsNullOrEmpty(Keytab))
             return Endpoints.All(IsHttp) ? null : $"akka.tcp:// endpoints need a {nameof(Keytab)}";
         if (Endpoints.Any(IsHttp))
             return $"a {nameof(Keytab)} needs akka.tcp:// endpoints; HTTP endpoints take a {nameof(Token)}";
-        return File.Exists(Keytab) ? null : $"the keytab {Keytab} does not exist, or cannot be reached";
+        return File.Exists(Keytab) ? null : $"the keytab {Keytab} does not exist or is not accessible";
     }
 
     private static bool IsHttp(Uri? endpoint) =>

@@ -148,7 +148,7 @@ public sealed class OpenedFile : IAsyncDisposable
             }
             catch (EosException taken) when (taken.Why == Errno.Exists)
             {
-                throw new EosException(Errno.Communication, $"{taken.Message}; it may be this file: its server failed");
+                throw new EosException(Errno.Communication, $"{taken.Message}; this upload may have created the file before its server failed");
             }
             catch (EosException refusal) when (mayTryAgain && refusal.Why != Errno.Stale && MayPass(refusal.Why))
             {

@@ -34,7 +34,7 @@ public sealed class ActorGate(
         {
             Begun begun => begun.Transfer,
             NotBegun refused => throw new EosException(refused.Refusal.Why, refused.Refusal.Text),
-            var other => throw new InvalidOperationException($"unexpected answer {other.GetType().Name}"),
+            var other => throw new InvalidOperationException($"unexpected response {other.GetType().Name}"),
         };
 
     public async Task CommitAsync(Finish upload)
@@ -60,7 +60,7 @@ public sealed class ActorGate(
             {
                 FstProtocol.Committed => null,
                 FstProtocol.CommitRefused refused => new Refusal(refused.Why, refused.Text),
-                _ => new Refusal(Errno.TryAgain, "it is not known whether the directory has taken the correction"),
+                _ => new Refusal(Errno.TryAgain, "it is not known whether the directory accepted the correction"),
             };
         }
         catch (EosException unanswered)

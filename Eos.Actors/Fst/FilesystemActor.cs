@@ -108,12 +108,12 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             Handle(new Configure(ConfiguredFilesystems.Find(p.State, parts.Identity.Id)))
         );
         Command<Status.Failure>(failure =>
-            throw new InvalidOperationException("a disk job failed in a way that no disk does", failure.Cause)
+            throw new InvalidOperationException("a disk job threw an unexpected exception", failure.Cause)
         );
         Command<SaveSnapshotSuccess>(saved => DeleteMessages(saved.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(failed => Log.Warning("snapshot not saved: {0}", failed.Cause.Message));
+        Command<SaveSnapshotFailure>(failed => Log.Warning("failed to save the snapshot: {0}", failed.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
-        Command<DeleteMessagesFailure>(failed => Log.Warning("old events not deleted: {0}", failed.Cause.Message));
+        Command<DeleteMessagesFailure>(failed => Log.Warning("failed to delete old events: {0}", failed.Cause.Message));
         CommandAny(Handle);
     }
 
@@ -256,7 +256,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private void OnTended(Tended x)
     {
         if (x.Refusal is { } refusal && refusal.Why != _notTended)
-            Log.Warning("filesystem {0}: its packs are not in order: {1}", _parts.Identity.Id, refusal.Text);
+            Log.Warning("filesystem {0}: pack maintenance failed: {1}", _parts.Identity.Id, refusal.Text);
         _notTended = x.Refusal?.Why;
         Timers.StartSingleTimer("tend", new TendTick(), TendInterval);
     }

@@ -153,7 +153,7 @@ public static class FilesystemRules
             ScanFound x => DamageRules.OnScanFound(s, x),
             AskIsOut => FilesystemStep.To(s, new FilesystemEffect.Reply(MountRules.IsOut(s, facts))),
             RetryTick => Retry(s, facts),
-            _ => throw new InvalidOperationException($"no rule for {input.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled message {input.GetType().Name}"),
         };
 
     /// <summary>Builds the report of the filesystem's whole state.</summary>

@@ -27,7 +27,7 @@ public sealed record FilesystemMemory(string Uuid, ImmutableSortedDictionary<Fil
                 Drops = Drops.SetItems(x.Files.Select(file => KeyValuePair.Create(file, x.Directory))),
             },
             DropsEnded x => this with { Drops = Drops.RemoveRange(x.Files) },
-            _ => throw new InvalidOperationException($"no fold for {e.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled event {e.GetType().Name}"),
         };
 }
 

@@ -10,7 +10,7 @@ namespace Eos.Fst;
 internal static class MountRules
 {
     private static readonly FsHealth Well = new(BootStatus.Booted, Errno.None, "");
-    private static readonly FsHealth ReadOnly = new(BootStatus.Booted, Errno.ReadOnly, "it is mounted read-only");
+    private static readonly FsHealth ReadOnly = new(BootStatus.Booted, Errno.ReadOnly, "the disk is mounted read-only");
 
     /// <summary>
     /// Handles a disk error. A failed disk accepts no new transfers until it is attached again, and a read-only disk

@@ -22,7 +22,7 @@ internal sealed class PinnedStripes
         if (_pins.TryAdd(key, pin))
             return pin;
         pin.Dispose();
-        throw new DiskFault(Errno.Busy, $"the stripe of file {key.File} is pinned already");
+        throw new DiskFault(Errno.Busy, $"the stripe of file {key.File} is already pinned");
     }
 
     /// <summary>Opens the pinned stripe, or returns null if the request has no pin on this filesystem.</summary>

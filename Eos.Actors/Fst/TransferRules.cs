@@ -52,7 +52,7 @@ public static class TransferRules
         {
             var unknown = new NotStored(
                 x.Transfer,
-                new Refusal(Errno.TryAgain, "the filesystem was started anew meanwhile")
+                new Refusal(Errno.TryAgain, "the filesystem was restarted during the transfer")
             );
             return FilesystemStep.To(
                 s,
@@ -269,7 +269,7 @@ public static class TransferRules
             case FstProtocol.BootStatus.Booting:
                 return new Refusal(Errno.TryAgain, $"filesystem {fs} is booting");
             default:
-                return new Refusal(Errno.NoDevice, $"filesystem {fs} does not serve: {s.Health.Text}");
+                return new Refusal(Errno.NoDevice, $"filesystem {fs} is unavailable: {s.Health.Text}");
         }
 
         if (c.Operation == CapabilityOperation.Read)
@@ -277,18 +277,18 @@ public static class TransferRules
                 ? null
                 : new Refusal(Errno.AccessDenied, $"filesystem {fs} is {facts.StatusOf(s)}");
         if (s.Memory.Drops.ContainsKey(c.File) || (c.MayReturn && s.Returns.Doubted.ContainsKey(c.File)))
-            return new Refusal(Errno.Busy, $"filesystem {fs} has orders to delete file {c.File}");
+            return new Refusal(Errno.Busy, $"filesystem {fs} has a pending deletion of file {c.File}");
         // If the earlier copy were rejected, the data of both copies would be discarded.
         if (
             c.Operation == CapabilityOperation.Restore
             && s.Transfers.Values.Any(other => other.Restores && other.Capability.File == c.File)
         )
-            return new Refusal(Errno.Busy, $"filesystem {fs} is making a copy of file {c.File}");
+            return new Refusal(Errno.Busy, $"filesystem {fs} is already making a copy of file {c.File}");
         // An update finalizes the data that it changes. If the repair were then rejected, that data would leak.
         if (c.Updates is not null && s.Transfers.Values.Any(other => IsUnacceptedRepair(other, c.File, fs)))
             return new Refusal(Errno.TryAgain, $"the repair of file {c.File} is not accepted yet");
         if (DiscardRules.Hinders(s, c))
-            return new Refusal(Errno.Busy, $"filesystem {fs} is removing earlier bytes of file {c.File}");
+            return new Refusal(Errno.Busy, $"filesystem {fs} is still removing earlier data of file {c.File}");
         if (s.Health.Error == Errno.ReadOnly)
             return new Refusal(Errno.ReadOnly, $"filesystem {fs}: {s.Health.Text}");
 

@@ -345,7 +345,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             {
                 Format = (uint)_facts.Format,
             },
-            _ => new Refused(op, Errno.NotSupported, $"{request.GetType().Name} is not known here"),
+            _ => new Refused(op, Errno.NotSupported, $"this gateway does not support the request {request.GetType().Name}"),
         };
     }
 
@@ -361,7 +361,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         if (isDone)
             _toMake.Dequeue();
         else
-            Context.GetLogger().Warning("{0} could not be made yet", _toMake.Peek());
+            Context.GetLogger().Warning("could not create {0}; retrying", _toMake.Peek());
         if (_toMake.Count > 0)
         {
             MakeNext();

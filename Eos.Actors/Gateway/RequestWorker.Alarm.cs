@@ -45,7 +45,7 @@ internal sealed partial class RequestWorker
             return;
         var now = _parts.SteadyClock.Now;
         if (now >= _giveUpAt)
-            Answer(request, new Unknown(request.Op, "not answered in time"));
+            Answer(request, new Unknown(request.Op, "the request timed out"));
         else if (now >= _repeatAt)
             Repeat();
         else

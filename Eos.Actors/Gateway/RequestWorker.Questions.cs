@@ -163,7 +163,7 @@ internal sealed partial class RequestWorker : IOperationContext
     async Task<WorkflowOutcome> IOperationContext.RunWorkflowAsync(WorkflowJob job)
     {
         if (_parts.Workflows is not { } runner)
-            return WorkflowOutcome.Failed(Errno.NotSupported, "this gateway runs no actions");
+            return WorkflowOutcome.Failed(Errno.NotSupported, "this gateway does not run workflow actions");
         _ = runner
             .RunOnceAsync(job)
             .PipeTo(Self, success: outcome => new GatewaySignals.WorkflowEnded(job.Id, outcome));
@@ -247,7 +247,7 @@ internal sealed partial class RequestWorker : IOperationContext
         {
             DirectoryProtocol.ICommand command => command.Call.Op,
             DirectoryProtocol.IQuery query => query.Op,
-            _ => throw new ArgumentException($"{message.GetType().Name} is not answered", nameof(message)),
+            _ => throw new ArgumentException($"{message.GetType().Name} is not a message that gets a reply", nameof(message)),
         };
 
     /// <summary>Sends a request to an actor that may reply late or twice.</summary>
@@ -267,7 +267,7 @@ internal sealed partial class RequestWorker : IOperationContext
     private Task<T> ReceiveAsync<T>(Func<T, bool>? isMeant = null)
     {
         if (_complete is not null)
-            throw new InvalidOperationException($"{typeof(T).Name} is wanted while another answer is awaited");
+            throw new InvalidOperationException($"cannot await {typeof(T).Name} while another reply is awaited");
         var answer = new TaskCompletionSource<T>();
         _complete = message =>
         {

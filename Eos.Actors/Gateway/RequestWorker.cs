@@ -45,7 +45,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     protected override void PostStop()
     {
         if (_request is { } request)
-            Finish(request, new Unknown(request.Op, "the worker stopped"), isFree: false);
+            Finish(request, new Unknown(request.Op, "the request's worker stopped"), isFree: false);
     }
 
     protected override void OnReceive(object message)

@@ -23,7 +23,7 @@ public static class Routes
     {
         if (who.Scopes is { } scopes)
         {
-            var closed = new Refusal(Errno.NotPermitted, "this is not done with a macaroon or the token of an issuer");
+            var closed = new Refusal(Errno.NotPermitted, "this request is not permitted with a macaroon or a token from an external issuer");
             if (ScopeRules.Narrow(request, who, scopes, facts.Instance()) is not { } narrowed)
                 return new RefusalOperation(request.Head, closed, who, facts);
             (request, who) = narrowed;

@@ -171,8 +171,7 @@ public static class AclText
     internal static Refusal Bad(string part) =>
         new(
             Errno.Invalid,
-            $"'{part}' is no rule: u:<id>:<flags>, g:, egroup:, k: and z:<flags> are, with flags of rwxmiqcaAXpt, "
-                + "wo, !<flag>, +d and +u"
+            $"'{part}' is not a valid ACL rule: use u:<id>:<flags>, g:, egroup:, k: or z:<flags>, with the flags rwxmiqcaAXpt, wo, !<flag>, +d and +u"
         );
 
     private static AclRule? ParseRule(string text, bool isUser) =>

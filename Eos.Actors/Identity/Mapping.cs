@@ -62,7 +62,7 @@ public static class Mapping
     private static Mapped Scoped(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
     {
         if (who.Uid == 0 || (c.RoleUid ?? who.Uid) != who.Uid || (c.RoleGid ?? who.Gid) != who.Gid)
-            return new Mapped(who, new Refusal(Errno.NotPermitted, "this token acts neither as root nor in a role"));
+            return new Mapped(who, new Refusal(Errno.NotPermitted, "this token cannot be used to act as root or to take a role"));
         var caller = Allowed(who, book).Caller with { IsSudoer = false };
         return Named(new Mapped(who with { Scopes = scopes, Caller = caller }, null));
     }
@@ -157,7 +157,7 @@ public static class Mapping
         if (check.Token is not { } token)
             return new Mapped(who, check.Refusal);
         if (!SignedToken.ComesFrom(token, c.Host, c.Name, c.Protocol))
-            return new Mapped(who, new Refusal(Errno.NotPermitted, "the token may not be used from here"));
+            return new Mapped(who, new Refusal(Errno.NotPermitted, "the token is not valid for this host, user or protocol"));
         var isOwner = book.TokenSudo switch
         {
             TokenSudo.Always => true,

@@ -52,10 +52,10 @@ public sealed class ConfigurationActor : ReceivePersistentActor
             });
         });
         Command<SaveSnapshotSuccess>(s => DeleteMessages(s.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(f => Log.Warning("snapshot of the configuration not saved: {0}", f.Cause.Message));
+        Command<SaveSnapshotFailure>(f => Log.Warning("could not save a snapshot of the configuration: {0}", f.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
         Command<DeleteMessagesFailure>(f =>
-            Log.Warning("old changes of the configuration not deleted: {0}", f.Cause.Message)
+            Log.Warning("could not delete old configuration events: {0}", f.Cause.Message)
         );
     }
 

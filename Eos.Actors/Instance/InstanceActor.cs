@@ -69,14 +69,14 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
                 .PipeTo(Sender, success: answer =>
                     answer is ConfigurationRead { Values: { } rows }
                         ? (IReply)new Rows(rows)
-                        : new NotKnown("the group does not answer")
+                        : new NotKnown("the metadata store does not respond")
                 )
         );
         Receive<WriteRows>(x =>
             _book
                 .WriteAsync(new SetConfiguration(null, x.Rows, null), _settings.ChangeTimeout)
                 .PipeTo(Sender, success: answer =>
-                    answer is ConfigurationSet ? (IReply)new RowWritten() : new NotKnown("the group does not answer")
+                    answer is ConfigurationSet ? (IReply)new RowWritten() : new NotKnown("the metadata store does not respond")
                 )
         );
         Receive<SubscribeAck>(_ => { });
@@ -141,7 +141,7 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         Learn(answer);
         if (answer is not ConfigurationRead || _state is null)
         {
-            End(new NotKnown("the group does not answer"));
+            End(new NotKnown("the metadata store does not respond"));
             return;
         }
         var change = _current!.Value.Change;
@@ -187,8 +187,8 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
                 End(new NotChanged(new Refusal(refused.Why, refused.Text)));
                 break;
             default:
-                Context.GetLogger().Warning("a change of the configuration was not answered: {0}", answer);
-                End(new NotKnown("the group does not answer"));
+                Context.GetLogger().Warning("the outcome of a configuration change is unknown: {0}", answer);
+                End(new NotKnown("the metadata store does not respond"));
                 break;
         }
     }

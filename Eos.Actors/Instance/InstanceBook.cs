@@ -47,7 +47,7 @@ public sealed class KeptBook(IActorRef keeper) : IInstanceBook
         }
         catch (AskTimeoutException)
         {
-            return new KvClient.Unknown("the configuration has not answered in time");
+            return new KvClient.Unknown("the configuration actor did not respond in time");
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class Compression
     {
         var stored = new byte[Head + BrotliEncoder.GetMaxCompressedLength(bytes.Length)];
         if (!BrotliEncoder.TryCompress(bytes.Span, stored.AsSpan(Head), out var length, Quality, Window))
-            throw new InvalidOperationException($"{bytes.Length} bytes can't be compressed");
+            throw new InvalidOperationException($"could not compress {bytes.Length} bytes");
         if (Head + length >= bytes.Length && !bytes.Span.StartsWith(Mark))
             return bytes;
         Mark.CopyTo(stored);

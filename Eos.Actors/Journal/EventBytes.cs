@@ -27,8 +27,7 @@ internal sealed class EventBytes(ExtendedActorSystem system, long maxBytes, IClo
                 : Rejected(
                     write,
                     new ArgumentException(
-                        $"{write.PersistenceId}: the {write.Size} event(s) from number {write.LowestSequenceNr} on "
-                            + $"have {result.Size} bytes; what is stored together may have {maxBytes}"
+                        $"{write.PersistenceId}: the {write.Size} event(s) from number {write.LowestSequenceNr} take {result.Size} bytes, but an atomic write is limited to {maxBytes}"
                     )
                 );
         }

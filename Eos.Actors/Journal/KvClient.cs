@@ -15,7 +15,7 @@ namespace Eos.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvClient
 {
-    internal static readonly Unknown Ended = new("this node's client of the group has ended");
+    internal static readonly Unknown Ended = new("this node's metadata store client has stopped");
 
     private readonly IActorRef _actor;
     private readonly Lock _lock = new();

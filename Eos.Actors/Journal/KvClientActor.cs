@@ -333,7 +333,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         var now = Now;
         foreach (var call in Open().Where(c => c.Deadline <= now).ToList())
         {
-            call.Answer(new KvClient.Unknown("the group has not answered in time"));
+            call.Answer(new KvClient.Unknown("the metadata store did not respond in time"));
             End(call);
         }
         for (var left = _waiting.Count; left > 0; left--)
@@ -343,7 +343,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
                 _waiting.Enqueue(call);
             else
             {
-                call.Answer(new Refused(Errno.TryAgain, "the group has not answered in time"));
+                call.Answer(new Refused(Errno.TryAgain, "the metadata store did not respond in time"));
                 Count(call);
             }
         }

@@ -80,20 +80,20 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
                 _session.Hold(m.SentAt + _settings.Believed);
                 if (!isFirst)
                     break;
-                Context.GetLogger().Info("session of {0} begun with token {1}", _session.Holder, _token);
+                Context.GetLogger().Info("session of {0} started with token {1}", _session.Holder, _token);
                 _session.Begin(_token);
                 break;
             case Refused refused:
                 Lose(refused.Text);
                 break;
             case LeaseHeld held:
-                Lose($"{held.Holder} has it");
+                Lose($"the lease is held by {held.Holder}");
                 break;
             case KvClient.Unknown:
                 // There is no leader at the moment. The session may outlast that, as the next renewal will show.
                 break;
             default:
-                throw new InvalidOperationException($"a lease was answered by {m.Answer.GetType().Name}");
+                throw new InvalidOperationException($"unexpected response {m.Answer.GetType().Name} to a lease request");
         }
     }
 

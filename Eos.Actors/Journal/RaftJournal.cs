@@ -126,7 +126,7 @@ public sealed class RaftJournal : WriteJournalBase
                 done =>
                 {
                     if (done.Exception is { } fault)
-                        _log.Error(fault, "{0}: work on the journal failed", lane.Id);
+                        _log.Error(fault, "{0}: a journal operation failed", lane.Id);
                     self.Tell(new Ended(lane), ActorRefs.NoSender);
                 },
                 TaskContinuationOptions.ExecuteSynchronously
@@ -156,7 +156,7 @@ public sealed class RaftJournal : WriteJournalBase
         }
         if (failure is null && stored < writes.Count && writes[stored].Rejection is null)
             failure = new StaleWriterException(
-                $"{id}: the numbers of the events from {writes[stored].First} on do not follow each other"
+                $"{id}: the sequence numbers of the events from {writes[stored].First} on are not consecutive"
             );
         WriteReplies.Send(request, envelopes, writes, stored, failure);
     }
@@ -199,8 +199,7 @@ public sealed class RaftJournal : WriteJournalBase
                 {
                     if (e.SequenceNr > next && next > 1)
                         throw new StaleWriterException(
-                            $"{m.PersistenceId}: events {next} to {e.SequenceNr - 1} were deleted while their "
-                                + "snapshot was read"
+                            $"{m.PersistenceId}: events {next} to {e.SequenceNr - 1} were deleted while the snapshot was being read"
                         );
                     if (left-- > 0)
                         Deliver(_bytes.Read(m.PersistenceId, e), m.PersistentActor);
@@ -265,7 +264,7 @@ public sealed class RaftJournal : WriteJournalBase
             Refused { Why: Errno.Stale } x => new StaleWriterException($"{id}: {x.Text}"),
             Refused x => new InvalidOperationException($"{id}: {x.Why.Text()}: {x.Text}"),
             KvClient.Unknown x => new UnknownOutcomeException($"{id}: {x.Why}"),
-            _ => new InvalidOperationException($"{id}: the group answered {answer.GetType().Name}"),
+            _ => new InvalidOperationException($"{id}: unexpected response {answer.GetType().Name} from the metadata store"),
         };
 
     private void Deliver(IPersistentRepresentation e, IActorRef target)

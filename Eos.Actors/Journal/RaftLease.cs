@@ -39,7 +39,7 @@ public sealed class RaftLease : Lease
         catch (TimeoutException e)
         {
             if (attempt.Abandon())
-                throw new LeaseTimeoutException($"{Settings.LeaseName}: not known in time whether it was granted", e);
+                throw new LeaseTimeoutException($"{Settings.LeaseName}: timed out before it was known whether the lease was granted", e);
             return await asked.ConfigureAwait(false);
         }
     }
@@ -80,7 +80,7 @@ public sealed class RaftLease : Lease
             case Refused refused:
                 throw new LeaseException($"{Settings.LeaseName}: {refused.Text}");
             default:
-                throw new LeaseTimeoutException($"{Settings.LeaseName}: the node ends");
+                throw new LeaseTimeoutException($"{Settings.LeaseName}: the node is shutting down");
         }
     }
 
@@ -105,7 +105,7 @@ public sealed class RaftLease : Lease
         _onLoss = session.Over.Register(() =>
         {
             if (Interlocked.Exchange(ref _token, 0) != 0)
-                lost(new LeaseException($"{Settings.LeaseName}: the node's session is over"));
+                lost(new LeaseException($"{Settings.LeaseName}: the node's session has ended"));
         });
     }
 

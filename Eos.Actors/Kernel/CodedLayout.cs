@@ -49,13 +49,12 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
         var known = layout.Type == LayoutType.Rs || Named.Any(named => IsOf(named, layout));
         var least = layout.Type == LayoutType.Rs ? layout.Parities + 1 : MinStripes;
         if (!known || layout.Parities == 0)
-            return new Refusal(Errno.NotSupported, $"layout {layout} is none of {Names}");
+            return new Refusal(Errno.NotSupported, $"layout {layout} is not supported; the erasure-coded layouts are {Names}");
         return layout.Stripes >= least && layout.Stripes <= MaxStripes
             ? null
             : new Refusal(
                 Errno.Invalid,
-                $"{layout.Stripes} stripes: {NameOf(layout)} has {least} to {MaxStripes}, {layout.Parities} of them "
-                    + "parity"
+                $"{layout.Stripes} stripes requested, but {NameOf(layout)} needs {least} to {MaxStripes}, {layout.Parities} of them parity"
             );
     }
 

@@ -84,10 +84,10 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
         var cure =
             format > Formats.Highest
                 ? "start the version that 'eos upgrade finish' was run with"
-                : "upgrade to the version in between first, and run 'eos upgrade finish'";
+                : "upgrade to the intermediate version first, and run 'eos upgrade finish'";
         return new Refusal(
             Errno.NotSupported,
-            $"{what} has format {format}, this version of Eos knows {Formats}: {cure}"
+            $"{what} has format {format}, but this version of Eos supports {Formats}: {cure}"
         );
     }
 }

@@ -50,11 +50,11 @@ internal static class LimitedXml
             element.Name = element.Name.LocalName;
             // Only Grantee has an attribute, its type. Any other, such as a filter's prefix, would be silently ignored.
             if (element.Name != "Grantee" && element.Attributes().Any(IsOfContent))
-                throw new EosException(Errno.BadMessage, $"{element.Name} has no attributes");
+                throw new EosException(Errno.BadMessage, $"the element {element.Name} must not have attributes");
             element.RemoveAttributes();
         }
 
-        return top.Name == root ? top : throw new EosException(Errno.BadMessage, $"the XML is no {root}");
+        return top.Name == root ? top : throw new EosException(Errno.BadMessage, $"the root element of the XML must be {root}");
     }
 
     private static bool IsOfContent(XAttribute attribute) =>
@@ -70,11 +70,11 @@ internal static class LimitedXml
         for (; reader.Read(); input.Allow(MaxNodeBytes))
         {
             if (reader.Depth > MaxDepth)
-                throw new XmlException($"it is nested deeper than {MaxDepth}");
+                throw new XmlException($"elements are nested deeper than {MaxDepth} levels");
             if (reader.NodeType == XmlNodeType.Element)
                 CheckElement();
             else if (reader.NodeType != XmlNodeType.EndElement && ++texts > 2 * maxNodes)
-                throw new XmlException($"it has more than {2 * maxNodes} texts and comments");
+                throw new XmlException($"the document has more than {2 * maxNodes} text nodes and comments");
 
             // Text is read in chunks at linear cost, so it needs no limit.
             input.Allow(bytes.Length);
@@ -88,9 +88,9 @@ internal static class LimitedXml
             do
             {
                 if (++nodes > maxNodes || reader.NamespaceURI.Length + reader.Name.Length > MaxNameLength)
-                    throw new XmlException($"more than {maxNodes} names, or one longer than {MaxNameLength}");
+                    throw new XmlException($"the document has more than {maxNodes} elements and attributes, or a name longer than {MaxNameLength} characters");
                 if (names.Add((reader.NamespaceURI, reader.LocalName)) && names.Count > maxNames)
-                    throw new XmlException($"it has more than {maxNames} different names");
+                    throw new XmlException($"the document has more than {maxNames} different names");
             } while (reader.MoveToNextAttribute());
         }
     }

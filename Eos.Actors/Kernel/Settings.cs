@@ -28,7 +28,7 @@ public sealed class Settings
     public static Config Embedded(string name)
     {
         using var stream = typeof(Settings).Assembly.GetManifestResourceStream(name)
-            ?? throw new InvalidOperationException($"{name} is not part of the assembly");
+            ?? throw new InvalidOperationException($"the embedded resource {name} was not found");
         using var reader = new StreamReader(stream);
         return ConfigurationFactory.ParseString(reader.ReadToEnd());
     }
@@ -57,7 +57,7 @@ public sealed class Settings
 
     /// <summary>Reads a size in bytes, such as <c>64KiB</c> or <c>1G</c>.</summary>
     public long Bytes(string key) =>
-        Read(key, p => _config.GetByteSize(p) ?? throw new FormatException("no byte size"));
+        Read(key, p => _config.GetByteSize(p) ?? throw new FormatException("expected a size in bytes, such as 64KiB"));
 
     /// <summary>Reads permission bits in octal.</summary>
     public int Octal(string key) => Read(key, p => Convert.ToInt32(_config.GetString(p), 8));
@@ -98,7 +98,7 @@ public sealed class Settings
                         or NotSupportedException
             )
         {
-            throw new ConfigurationException($"{path} is not readable: {e.Message}", e);
+            throw new ConfigurationException($"{path} has an invalid value: {e.Message}", e);
         }
     }
 }

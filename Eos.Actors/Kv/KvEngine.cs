@@ -268,7 +268,7 @@ public sealed partial class KvEngine : IStateMachine
     {
         var what = batch.What;
         if (what.First != _applied.Next)
-            throw new InvalidOperationException($"batch {what.First} does not follow entry {_applied}");
+            throw new InvalidOperationException($"batch {what.First} does not follow the last applied entry {_applied}");
         if (what.Kind == BatchKind.Commands)
             ApplyEntries(what, batch.Own);
         else

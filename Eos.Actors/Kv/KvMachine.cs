@@ -45,7 +45,7 @@ public sealed class KvMachine
     public Outcome Apply(LogIndex index, TimeSpan logTime, IEntry entry)
     {
         if (index <= Mark.Applied)
-            throw new InvalidOperationException($"entry {index} comes after {Mark.Applied}");
+            throw new InvalidOperationException($"entry {index} is not after the last applied entry {Mark.Applied}");
         var time = logTime > Mark.LogTime ? logTime : Mark.LogTime;
         _user.Begin(Milliseconds(time));
         var at = new Moment(index, time);

@@ -97,9 +97,9 @@ public sealed class ErasureCode
         foreach (var index in indexes)
         {
             if (index < 0 || index >= Total)
-                throw new ArgumentException($"there is no stripe {index} of {Total}");
+                throw new ArgumentException($"stripe index {index} is out of range for {Total} stripes");
             if (seen[index])
-                throw new ArgumentException($"stripe {index} is named twice");
+                throw new ArgumentException($"stripe {index} is listed twice");
             seen[index] = true;
         }
     }

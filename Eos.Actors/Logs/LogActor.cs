@@ -46,7 +46,7 @@ public sealed class LogActor : ReceiveActor
             };
             Context.System.EventStream.Publish(new LogLevels.Changed(LevelOf(set.Severity)));
             LogLevels.Listen(Context.System.EventStream, Self, LevelOf(set.Severity));
-            Context.GetLogger().Warning("the log level is {0} now", set.Severity.Word());
+            Context.GetLogger().Warning("the log level is now {0}", set.Severity.Word());
             Sender.Tell(new Level(place, name, set.Severity));
         });
         Receive<Read>(read =>

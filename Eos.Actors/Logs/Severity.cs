@@ -31,5 +31,5 @@ public static class Severities
 
     /// <summary>Returns the error for an unknown severity name.</summary>
     public static Refusal Unknown(string word) =>
-        new(Errno.Invalid, $"'{word}' is no log level: {string.Join(' ', Names)}");
+        new(Errno.Invalid, $"'{word}' is not a log level; use one of {string.Join(' ', Names)}");
 }

@@ -228,7 +228,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
                 End(x.Why);
                 return false;
             default:
-                throw new InvalidOperationException($"no hand for {effect.GetType().Name}");
+                throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}");
         }
     }
 
@@ -238,7 +238,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
             Context
                 .GetLogger()
                 .Warning(
-                    "eos.namespace.shards is {0} here, but stays {1} until all nodes have stopped",
+                    "eos.namespace.shards is {0} on this node, but the cluster keeps using {1} until all nodes have stopped",
                     _settings.Shards,
                     _shards
                 );
@@ -249,12 +249,12 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     {
         if (!places.SequenceEqual(_awaited))
         {
-            Context.GetLogger().Info("formation: waits for an answer of {0}", string.Join(", ", places));
+            Context.GetLogger().Info("formation: waiting for a response from {0}", string.Join(", ", places));
             (_awaited, _awaitedSince) = (places, Now);
         }
         else if (Now - _awaitedSince > LongestWait)
         {
-            End($"{string.Join(", ", places)} did not answer for {LongestWait.TotalSeconds} s");
+            End($"{string.Join(", ", places)} did not respond for {LongestWait.TotalSeconds} s");
         }
     }
 
@@ -268,7 +268,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     private void End(string why)
     {
         _state = _state with { Phase = FormationPhase.Ended };
-        Context.GetLogger().Warning("this node leaves the cluster and begins anew: {0}", why);
+        Context.GetLogger().Warning("this node is leaving the cluster and restarting: {0}", why);
         _cluster.Down(_cluster.SelfAddress);
         CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
     }

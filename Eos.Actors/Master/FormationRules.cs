@@ -26,7 +26,7 @@ namespace Eos.Master;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormationRules
 {
-    private const string Unheard = "it and another member do not hear each other";
+    private const string Unheard = "the link between this node and another member is broken";
 
     /// <param name="self">This node. Its cluster id is ignored.</param>
     /// <param name="now">The current time of a monotonic clock.</param>
@@ -109,7 +109,7 @@ public static class FormationRules
     )
     {
         if (!(x.Roll.Cluster == s.Cluster && x.Roll.Has(self.Node)))
-            return End(s, "it is not on the roll of the cluster any more");
+            return End(s, "this node is no longer registered as a cluster member");
         if (x.Roll.Leavers.Contains(self.Node))
             return End(s, Unheard);
         if (MustGo(s, x, self, settings))
@@ -186,7 +186,7 @@ public static class FormationRules
     {
         var isOurs = x.Roll.Cluster == s.Cluster;
         if (x.Admission != Admission.None && !(isOurs && IsWithin(x, self)))
-            return End(s, "the cluster that this node was joining is no more");
+            return End(s, "the cluster that this node was joining no longer exists");
         if (x.Admission == Admission.Up)
             return Enrol(s with { Phase = FormationPhase.Enrolling }, x, self);
         if (x.Admission == Admission.Welcomed || (isOurs && x.Roll.Has(self.Node)))

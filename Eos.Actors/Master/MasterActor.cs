@@ -106,7 +106,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         );
     }
 
-    private static NotDone NoAnswer => new(Errno.TryAgain, "the group does not answer");
+    private static NotDone NoAnswer => new(Errno.TryAgain, "the metadata store does not respond");
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -257,7 +257,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
                 );
                 break;
             default:
-                throw new InvalidOperationException($"no hand for {effect.GetType().Name}");
+                throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}");
         }
     }
 
@@ -291,7 +291,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
             Sender.Tell(
                 new NotDone(
                     Errno.Invalid,
-                    $"{x.Node} is none of the nodes that can be master: {string.Join(", ", Candidates.Select(c => $"{c.Value} ({c.Key})"))}"
+                    $"{x.Node} is not one of the nodes that can be master: {string.Join(", ", Candidates.Select(c => $"{c.Value} ({c.Key})"))}"
                 )
             );
             return;
@@ -318,7 +318,7 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
                     ? (IReply)new Moved(move.WasThere)
                     : new NotDone(
                         Errno.TimedOut,
-                        $"{move.Place} has not taken the role in time; it is still wanted there"
+                        $"{move.Place} did not become master in time; the request remains in effect"
                     )
             );
         }

@@ -28,7 +28,7 @@ public static class MasterRules
                     Phase = MasterPhase.Yielding,
                     Leaves = true,
                 },
-                [new MasterEffect.StopServices(), new MasterEffect.Record("steps down: it stops")]
+                [new MasterEffect.StopServices(), new MasterEffect.Record("steps down: shutting down")]
             ),
             (_, MasterInput.Leave) => (s with { Leaves = true }, []),
             (MasterPhase.Standby, _) when s.Leaves => (s, []),
@@ -45,8 +45,8 @@ public static class MasterRules
             (MasterPhase.Master, MasterInput.Granted x) => x.Token == s.Token
                 ? (s with { Until = Later(s.Until, Deadline(x, settings)) }, [])
                 : (s, []),
-            (MasterPhase.Master, MasterInput.NotGranted) => Lose(s, "the lease is over"),
-            (MasterPhase.Master, MasterInput.SessionLost) => Lose(s, "the session of this node is over"),
+            (MasterPhase.Master, MasterInput.NotGranted) => Lose(s, "the lease has expired"),
+            (MasterPhase.Master, MasterInput.SessionLost) => Lose(s, "the node's session has expired"),
             (MasterPhase.Master, MasterInput.Tick) when now >= s.Until => Lose(
                 s,
                 "the lease could not be renewed in time"

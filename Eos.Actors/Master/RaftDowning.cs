@@ -71,7 +71,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
             Context
                 .GetLogger()
                 .Warning(
-                    "this node could not renew its session for {0}: it leaves the cluster and begins anew",
+                    "this node could not renew its session for {0}; it is leaving the cluster and restarting",
                     _settings.Isolation
                 );
             _cluster.Down(_cluster.SelfAddress);
@@ -101,7 +101,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
             // Down takes only an address, so make sure that it cannot hit another incarnation.
             if (!_members.Contains(member) || _members.Any(other => other.Place == member.Place && other != member))
                 continue;
-            Context.GetLogger().Warning("the session of {0} is over: it is downed", member);
+            Context.GetLogger().Warning("downing {0} because its session has expired", member);
             _cluster.Down(
                 new Address(
                     _cluster.SelfAddress.Protocol,

@@ -93,7 +93,7 @@ public sealed partial class DirectoryActor
                 HandleArrived(settled.Handover);
                 break;
             default:
-                throw new InvalidOperationException($"no way to carry out {effect.GetType().Name}");
+                throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}");
         }
     }
 

@@ -38,7 +38,7 @@ public sealed partial class DirectoryActor
 
     private void HandleNumbersNotRead(DirectoryPager.NumbersNotRead failure)
     {
-        Warn("its entries can't be found by number", failure.Cause);
+        Warn("failed to index the entries by id", failure.Cause);
         _snapshots.DropPagesAgain();
         _state = _state with { Entries = _state.Entries.WithoutNumbers() };
         while (_setAside.TryDequeue(out var next))

@@ -195,7 +195,7 @@ public sealed partial class DirectoryActor
             IReply answer => (_reports, HandoverRules.HandleReply(state, answer, Facts)),
             RepeatHandovers => (_reports, HandoverRules.Repeat(state)),
             Tick => (_reports, DirectoryRules.Tick(state, Facts, _ops.Next())),
-            _ => throw new InvalidOperationException($"no turn for {message.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled message {message.GetType().Name}"),
         };
 
     /// <summary>Completes a turn once its events and all earlier events are persisted.</summary>

@@ -113,7 +113,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
             RunTurns();
         });
         Command<DirectoryPager.Failed>(f =>
-            throw new InvalidOperationException($"directory {_id}: its pages can't be read", f.Cause)
+            throw new InvalidOperationException($"directory {_id}: failed to read its pages", f.Cause)
         );
         Command<DirectoryPager.NumbersRead>(HandleNumbersRead);
         Command<DirectoryPager.NumbersNotRead>(HandleNumbersNotRead);
@@ -130,7 +130,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<SaveSnapshotFailure>(f => HandleSnapshotFailed(f.Cause));
 
         Command<DeleteMessagesSuccess>(_ => { });
-        Command<DeleteMessagesFailure>(f => Warn("old events not deleted", f.Cause));
+        Command<DeleteMessagesFailure>(f => Warn("failed to delete old events", f.Cause));
         Command<DeleteSnapshotsSuccess>(_ =>
         {
             _snapshots.ManifestsDeleted();
@@ -138,11 +138,11 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         });
         Command<DeleteSnapshotsFailure>(f =>
         {
-            Warn("old snapshots not deleted", f.Cause);
+            Warn("failed to delete old snapshots", f.Cause);
             SleepIfDue();
         });
         Command<DirectorySnapshots.Listed>(_snapshots.DropUnnamed);
-        Command<DirectorySnapshots.Dropped>(d => Warn("pages that nobody needs not deleted", d.Cause));
+        Command<DirectorySnapshots.Dropped>(d => Warn("failed to delete unused pages", d.Cause));
     }
 
     /// <summary>Stops the actor, since a rejected write would leave unpersisted state and a false reply.</summary>
@@ -208,7 +208,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private void HandleSnapshotFailed(Exception cause)
     {
         _snapshots.Failed();
-        Warn("snapshot not saved", cause);
+        Warn("failed to save a snapshot", cause);
         SleepIfDue();
     }
 

@@ -29,7 +29,7 @@ public static class DirectoryRules
             FstProtocol.CorrectFile c => ReplicaRules.CorrectFile(s, c, facts),
             FstProtocol.WhoOwns { IsBeforeOverwrite: true } q => ReplicaRules.FenceAttachments(s, q, facts),
             FstProtocol.WhoOwns q => DeletionRules.WhoOwns(s, q, facts.DeletionPause),
-            _ => throw new InvalidOperationException($"no rule for {message.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled message {message.GetType().Name}"),
         };
 
     /// <summary>Runs periodic work: expires opens and locks, and retries unconfirmed commands.</summary>
@@ -77,7 +77,7 @@ public static class DirectoryRules
         if (FindMissingLink(s, c) is { } link)
             return Decision.Answer(new LinkWanted(c.Directory, c.Call.Op, link));
         return s.Seen.IsFull(c.Call.Op, c.Call.AnsweredBelow)
-            ? c.Refuse(Errno.TryAgain, "too many operations without an answer")
+            ? c.Refuse(Errno.TryAgain, "too many unacknowledged operations")
             : c.Decide(s, facts);
     }
 
@@ -90,7 +90,7 @@ public static class DirectoryRules
         var op = c.Call.Op;
         if (s.Seen.AnswerTo(op) is { } earlier)
             return Decision.Answer(earlier) with { Until = HandoverRules.AwaitedBy(s, op) };
-        return s.Seen.IsAnswered(op) ? c.Refuse(Errno.Stale, "this operation has been answered before") : null;
+        return s.Seen.IsAnswered(op) ? c.Refuse(Errno.Stale, "this operation has already completed") : null;
     }
 
     /// <summary>Returns the linked directory whose attributes the command needs but lacks, or null.</summary>
@@ -101,7 +101,7 @@ public static class DirectoryRules
             LinkedAttributes.Unused => false,
             LinkedAttributes.ForAccess => !c.Call.Caller.IsRoot,
             LinkedAttributes.ForNewEntries => true,
-            var other => throw new InvalidOperationException($"no such need: {other}"),
+            var other => throw new InvalidOperationException($"unhandled LinkedAttributes value {other}"),
         };
         return needsLink ? AttributeRules.MissingLink(c.Call.Caller, s.Self!) : null;
     }

@@ -57,7 +57,7 @@ public sealed class EosPath
         if (ByteCount(text) is not { } bytes)
             return (null, new Refusal(Errno.Invalid, "path is not valid Unicode"));
         if (bytes > MaxPath)
-            return (null, new Refusal(Errno.NameTooLong, $"path has {bytes} bytes, {MaxPath} are allowed"));
+            return (null, new Refusal(Errno.NameTooLong, $"path is {bytes} bytes long; the limit is {MaxPath}"));
         return Root.Follow(text);
     }
 
@@ -90,15 +90,15 @@ public sealed class EosPath
     public static Refusal? CheckName(string name)
     {
         if (name.Length == 0 || name is "." or "..")
-            return new Refusal(Errno.Invalid, $"'{name}' is no name for an entry");
+            return new Refusal(Errno.Invalid, $"'{name}' is not a valid name");
         if (name.AsSpan().ContainsAny('/', '\0'))
-            return new Refusal(Errno.Invalid, "a name contains neither '/' nor NUL");
+            return new Refusal(Errno.Invalid, "a name cannot contain '/' or NUL");
         return ByteCount(name) switch
         {
             null => new Refusal(Errno.Invalid, "name is not valid Unicode"),
             > MaxName and var bytes when bytes > MaxName + Api.ObjectNames.OverheadOf(name) => new Refusal(
                 Errno.NameTooLong,
-                $"name '{name[..Shown]}…' has {bytes} bytes, {MaxName} are allowed"
+                $"name '{name[..Shown]}…' is {bytes} bytes long; the limit is {MaxName}"
             ),
             _ => null,
         };
@@ -107,7 +107,7 @@ public sealed class EosPath
     /// <summary>Returns an error if the text is not a valid symbolic link target, or null.</summary>
     public static Refusal? CheckTarget(string target) =>
         target.Length == 0 || target.Contains('\0')
-            ? new Refusal(Errno.Invalid, $"'{target}' is no target for a symbolic link")
+            ? new Refusal(Errno.Invalid, $"'{target}' is not a valid symbolic link target")
             : ByteCount(target) switch
             {
                 null => new Refusal(Errno.Invalid, "target is not valid Unicode"),

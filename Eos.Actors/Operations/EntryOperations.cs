@@ -109,7 +109,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             DirectoryProtocol.Found { Entry: FileEntry { File: var file } } found when file.Open.Op == Op => IsHeld
                 ? await HoldAsync(found.Self, path, file)
                 : new Status(Op, path.ToString(), EntryListing.ToEntry(path.Name, file)),
-            DirectoryProtocol.Found { Entry: not null } => Refuse(Errno.Exists, $"{path}: is another file by now"),
+            DirectoryProtocol.Found { Entry: not null } => Refuse(Errno.Exists, $"{path}: was replaced by another file"),
             _ => new Done(Op),
         };
 

@@ -19,7 +19,7 @@ public sealed record GatewaySettings
         Instance =
             instance.Length > 0 && instance.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
                 ? instance
-                : throw new ArgumentException($"eos.instance '{instance}': letters, digits, - and _ only");
+                : throw new ArgumentException($"eos.instance must consist of letters, digits, - and _, but is '{instance}'");
         OfflineAfter = offlineAfter;
         Geotag = geotag;
         PathCacheTtl = AtLeast(s, "path-cache-ttl", TimeSpan.Zero);
@@ -56,7 +56,7 @@ public sealed record GatewaySettings
         {
             "posix" => true,
             "eos" => false,
-            var other => throw new ArgumentException($"eos.gateway.permissions '{other}': eos or posix"),
+            var other => throw new ArgumentException($"eos.gateway.permissions must be eos or posix, but is '{other}'"),
         };
         var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
         var checksum = ChecksumNames.TryParse(s.Text("checksum"), out var type)

@@ -102,7 +102,7 @@ public interface IOperationContext
 
     /// <summary>Runs a synchronous workflow action on this node, at most once per job id.</summary>
     internal Task<WorkflowOutcome> RunWorkflowAsync(WorkflowJob job) =>
-        Task.FromResult(WorkflowOutcome.Failed(Errno.NotSupported, "this gateway runs no actions"));
+        Task.FromResult(WorkflowOutcome.Failed(Errno.NotSupported, "this gateway does not run workflow actions"));
 
     /// <summary>Sends orders to filesystems without waiting for replies.</summary>
     void Order(ImmutableArray<FstProtocol.IOrder> orders);

@@ -61,7 +61,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
     {
         var (found, end) = await FindAsync(path);
         if (end is not null || found is not FoundFile file)
-            return end ?? new Unknown(Op, $"{path}: has changed meanwhile");
+            return end ?? new Unknown(Op, $"{path}: changed concurrently");
         var shown = request.After.Length == 0 ? await Shared.ShowAsync(file.Parent, file.Entry) : null;
         return new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
     }
@@ -86,7 +86,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
                 OtherLinks = found.Counts.Directories,
             },
             ChildEntry c => EntryListing.ToEntry(c.Name, c.Seed, 0),
-            _ => throw new InvalidOperationException($"no row for {entry.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled entry type {entry.GetType().Name}"),
         };
 }
 

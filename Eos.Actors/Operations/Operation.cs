@@ -52,7 +52,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         && new[] { source.Tree, target.Tree }.Any(tree =>
             Facts.View().Configuration.Trees.GetValueOrDefault(tree) is { IsClosed: true }
         )
-            ? new Refusal(Errno.CrossDevice, $"{from}: would cross the border of a tree: copy it instead")
+            ? new Refusal(Errno.CrossDevice, $"{from}: cannot be moved or linked across the boundary of a tree; copy it instead")
             : null;
 
     /// <summary>Checks whether an open file counts as removed: it is now a version or in the recycle bin.</summary>

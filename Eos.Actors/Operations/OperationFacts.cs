@@ -129,7 +129,7 @@ public sealed record OperationFacts(
     internal MacaroonCheck OpenMacaroon(string text) =>
         SigningKeys() is { } keys
             ? MacaroonRules.Open(text, keys, TokenRules.GenerationOf(View().Configuration), Now)
-            : new MacaroonCheck(null, new Refusal(Errno.NotPermitted, "no key signs macaroons here"));
+            : new MacaroonCheck(null, new Refusal(Errno.NotPermitted, "this node has no key to verify macaroons"));
 
     /// <summary>Builds the layout query for a file without client options, given its directory's attributes.</summary>
     public LayoutQuestion QuestionOf(IReadOnlyDictionary<string, string> attributes) =>

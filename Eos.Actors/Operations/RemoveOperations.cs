@@ -32,7 +32,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (missing is not null)
             return missing;
         if (request.IsForced && !Who.IsRoot)
-            return Refuse(Errno.NotPermitted, $"{path}: only root passes by the recycle bin");
+            return Refuse(Errno.NotPermitted, $"{path}: only root may bypass the recycle bin");
         var real = home.Path.Child(path.Name);
         if (!request.IsForced && (await KeepObjectAsync(home, real) ?? await KeepBackupAsync(home, real)) is { } kept)
             return kept;
@@ -110,11 +110,11 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (found.Entry is not FileEntry entry)
             return null;
         if (EntryRoles.OfName(entry.Name).IsObjectHistory())
-            return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it by S3 with its version id");
+            return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it through S3 with its version id");
         if (!KeyHistory.IsKept(entry, BucketRules.Of(bucket, Facts.Now)))
             return null;
         if ((request.Only ?? entry.File.Id) != entry.File.Id)
-            return Refuse(Errno.Stale, $"{real}: is another file by now");
+            return Refuse(Errno.Stale, $"{real}: the path now refers to a different file");
         if ((Limits.RemoveFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
             return Refuse(denied, real);
 
@@ -199,7 +199,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (found.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (request.Only is { } only && !file.File.IsLink && only != file.File.Id)
-            return Refuse(Errno.Stale, $"{path}: is another file by now");
+            return Refuse(Errno.Stale, $"{path}: the path now refers to a different file");
         if (AccessRules.Check(Caller, found.Self, Intent.Delete, file) is { } denied)
             return Refuse(denied, path); // Checked before the versions are moved.
 
@@ -248,7 +248,7 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         if (refused is not null)
             return refused;
         if (path.IsRoot)
-            return Refuse(Errno.Busy, "/: can't be removed");
+            return Refuse(Errno.Busy, "/: the root directory can't be removed");
         var ((real, found), end) = await LookAtAsync(path, Op);
         if (end is not null)
             return end;

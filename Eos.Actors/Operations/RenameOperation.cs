@@ -36,7 +36,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (refused is not null)
             return refused;
         if (from.IsRoot || (to.IsRoot && (!request.Overwrite || request.IsExact)))
-            return Refuse(Errno.Busy, "/: can't be renamed");
+            return Refuse(Errno.Busy, "/: the root directory can't be renamed");
 
         var ((source, found), missing) = await LookAtAsync(from, Op);
         if (missing is not null)
@@ -151,7 +151,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (RulesOf(to) is { } bucket)
         {
             if (file.File.IsHardLink && order.Source != order.Target)
-                return Refuse(Errno.CrossDevice, $"{target.Path}: a file in a bucket with versions has one name");
+                return Refuse(Errno.CrossDevice, $"{target.Path}: a file in a versioned bucket cannot have hard links");
             if (request.Overwrite && (await UnshareAsync(to, target.There)).End is { } failed)
                 return failed;
             displacement = (displacement ?? new(null, null)) with { Bucket = bucket };

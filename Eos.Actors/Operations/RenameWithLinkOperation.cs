@@ -30,7 +30,7 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
         if (found.Entry is ChildEntry)
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
         if (found.Directory == target.Directory)
-            return Refuse(Errno.Invalid, $"{path}: is in {directory}");
+            return Refuse(Errno.Invalid, $"{path}: is already in {directory}");
         var moved = target.Path.Child(path.Name);
         if ((Limits.ChangeFile(real) ?? Limits.TakeFile(real) ?? Limits.ChangeFile(moved)) is { } limit)
             return Refuse(limit);

@@ -83,7 +83,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
     private IEnumerable<string> RisksOf(Entry top, InstanceState instance)
     {
         if ((top.Attributes.Mode & OthersWrite) != 0)
-            yield return $"callers without authentication can change {Top}: close it with 'eos chmod 755 {Top}'";
+            yield return $"unauthenticated callers can change {Top}: restrict it with 'eos chmod 755 {Top}'";
         var space = ViewConfiguration.Parse(instance).SpaceKeys(Facts.Settings.Usual.Space);
         var isChosen = space.ContainsKey(GatewaySettings.RedundantKey) || space.ContainsKey("policy.layout");
         if (Facts.Settings.HasAutomaticReplicas && !isChosen)

@@ -69,7 +69,7 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
             return;
         if (batch.First != _handed.Next)
             throw new InvalidOperationException(
-                $"entry {_handed.Next} is committed and not in the log, which goes on at {batch.First}"
+                $"committed entry {_handed.Next} is missing from the log, which continues at {batch.First}"
             );
         _handed = batch.Last;
         _ahead.Enqueue((batch.Last, batch.Payload.Length));

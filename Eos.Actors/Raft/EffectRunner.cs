@@ -203,7 +203,7 @@ internal sealed class EffectRunner
                 if (Castagnoli.Compute(k.Chunk.Bytes.Span) == k.Chunk.Crc32C)
                     _applier.Keep(k.From, k.Chunk);
                 else
-                    _note($"a piece of a snapshot from {k.From} arrived broken");
+                    _note($"a snapshot chunk from {k.From} failed its checksum");
                 break;
             case Trim t:
                 _files.Log.Trim(t.UpTo);
@@ -264,14 +264,14 @@ internal sealed class EffectRunner
                 break;
             case Upcalls.SnapshotHealth h:
                 _snapshotTrouble = h.Trouble;
-                _note(h.Trouble is null ? "snapshots are written again" : h.Trouble.Message);
+                _note(h.Trouble is null ? "snapshots can be written again" : h.Trouble.Message);
                 break;
             case Upcalls.SpaceHealth h:
                 _spaceTrouble = h.Trouble;
-                _note(h.Trouble is null ? "there is space on the disk again" : h.Trouble.Message);
+                _note(h.Trouble is null ? "disk space is available again" : h.Trouble.Message);
                 break;
             case Upcalls.StateFailed f:
-                throw new InvalidOperationException($"the state can't go on: {f.Why.Message}", f.Why);
+                throw new InvalidOperationException($"the state machine cannot continue: {f.Why.Message}", f.Why);
             case Upcalls.StateKept k:
                 Input(new SnapshotMade(Now, k.Snapshot, _files.Keep.Made(k.Snapshot.Position.Index)));
                 break;
@@ -316,11 +316,11 @@ internal sealed class EffectRunner
         _stateTrouble = state;
         if ((before is null) == (after is null))
             return;
-        _note(after is null ? "the disk works again" : $"the disk refuses: {after.Message}");
+        _note(after is null ? "the disk works again" : $"disk write failed: {after.Message}");
         Input(after is null ? new DiskWorks(Now) : new DiskFails(Now));
         // Peers may have committed entries that this disk lacks; those are applied only after the disk recovers.
         if (after is not null)
-            Proposals.Lost(State.StoredUpTo, "the disk refuses");
+            Proposals.Lost(State.StoredUpTo, "disk write failed");
     }
 
     private void Export(SendSnapshot s)

@@ -63,7 +63,7 @@ internal sealed class MemberRequests(IActorRef self)
     public void Look(RaftState state)
     {
         if (state.Lead is { Successor: null })
-            Leave(new NotDone(state.Self, "no other full node took the lead in time", Unknown: false));
+            Leave(new NotDone(state.Self, "no other full node became leader in time", Unknown: false));
     }
 
     /// <summary>Fails all pending requests because the member is stopping.</summary>

@@ -14,8 +14,7 @@ namespace Eos.Raft;
 public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosition Last)
 {
     private const string Cure =
-        ". What has forgotten must not vote: bring the right folder back, or remove the member from the group "
-        + "(raft-remove-member), start it on an empty folder and add it anew (raft-add-observer)";
+        ". A member that has lost data must not vote: restore the right folder, or remove the member from the group (raft-remove-member), start it on an empty folder and add it again (raft-add-observer)";
 
     /// <summary>
     /// Returns an error if the member has lost data since an earlier trace, or null. A new folder is valid with a newer
@@ -24,13 +23,11 @@ public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosit
     public string? Against(MemberTrace before)
     {
         if (Folder != before.Folder)
-            return Epoch > before.Epoch ? null : $"its folder is not the one that it had{Cure}";
+            return Epoch > before.Epoch ? null : $"its folder has been replaced by a different one{Cure}";
         if (Term < before.Term)
-            return $"its log is of term {Term}, it had come to term {before.Term}: an old copy was put in the "
-                + $"place of its folder{Cure}";
+            return $"its log is at term {Term}, but had reached term {before.Term}: its folder was replaced by an old copy{Cure}";
         if (Last.CompareTo(before.Last) < 0)
-            return $"its log ends at entry {Last.Index} of term {Last.Term}, it had entry {before.Last.Index} of "
-                + $"term {before.Last.Term}: an old copy was put in the place of its folder{Cure}";
+            return $"its log ends at entry {Last.Index} of term {Last.Term}, but it had entry {before.Last.Index} of term {before.Last.Term}: its folder was replaced by an old copy{Cure}";
         return null;
     }
 }

@@ -103,20 +103,19 @@ internal sealed class PeerTable(
         var own = mine(hello.Member);
         var path = sender.Path;
         if ($"{path.Address.Host}:{path.Address.Port}" != hello.Member.Value)
-            return $"it calls itself {hello.Member}, but speaks from {path.Address}";
+            return $"it identifies itself as {hello.Member}, but its address is {path.Address}";
         if (!path.Elements.SequenceEqual(context.Self.Path.Elements))
-            return $"it speaks from {path}";
+            return $"it has the unexpected actor path {path}";
         if (hello.Group != own.Group)
-            return $"it is of group '{hello.Group}', this is '{own.Group}'";
+            return $"it belongs to group '{hello.Group}', but this member belongs to '{own.Group}'";
         if (hello.Cluster != own.Cluster)
-            return $"it is of cluster '{hello.Cluster}', this is '{own.Cluster}' (eos.qdb.cluster)";
+            return $"it belongs to cluster '{hello.Cluster}', but this member belongs to '{own.Cluster}' (eos.qdb.cluster)";
         if (hello.Wire != own.Wire)
-            return $"it speaks version {hello.Wire} of the members' language, this is {own.Wire}: upgrade the "
-                + "older one";
+            return $"it uses version {hello.Wire} of the member protocol, but this member uses version {own.Wire}: upgrade the older one";
         if (hello.Fingerprint != own.Fingerprint)
-            return "its times differ (eos.raft: timeouts, clock-drift): they must be the same on all members";
+            return "its timing settings differ (eos.raft: timeouts, clock-drift): they must be the same on all members";
         if (hello.Founders.Length > 0 && own.Founders.Length > 0 && hello.Founders != own.Founders)
-            return "it would found the group with other members than this one (eos.qdb.members)";
+            return "its list of founding members differs from this member's (eos.qdb.members)";
         return validate(hello, _met.ContainsKey(sender));
     }
 

@@ -32,7 +32,7 @@ internal sealed class Proposals(QdbLimits limits)
         else if (_count >= limits.MaxWaiting || _bytes + size > limits.MaxWaitingSize)
             submission.Refused(
                 null,
-                $"too many writes wait here already: {_count} entries, {_bytes} bytes (eos.qdb.max-waiting)"
+                $"too many writes are waiting: {_count} entries, {_bytes} bytes (eos.qdb.max-waiting)"
             );
         else
         {
@@ -95,7 +95,7 @@ internal sealed class Proposals(QdbLimits limits)
             if (own.First == batch.First && own.Term == batch.Term)
                 return Settled(own.Submissions);
             foreach (var s in Settled(own.Submissions))
-                s.Unknown("another leader's entry is in its place");
+                s.Unknown("the entry was overwritten by another leader");
         }
         return null;
     }
@@ -103,7 +103,7 @@ internal sealed class Proposals(QdbLimits limits)
     /// <summary>
     /// Completes the submissions that a snapshot covers as unknown, because their results are not available.
     /// </summary>
-    public void Overtaken(LogIndex upTo) => Forget(o => o.First <= upTo, "a snapshot took the place of the log");
+    public void Overtaken(LogIndex upTo) => Forget(o => o.First <= upTo, "the log was replaced by a snapshot");
 
     public void Lost(LogIndex above, string why) => Forget(o => o.Last > above, why);
 

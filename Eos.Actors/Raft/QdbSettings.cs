@@ -67,11 +67,11 @@ public sealed record QdbSettings(
             Group.Length > 0 && Group.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'),
             "group must be letters, digits, - and _"
         );
-        Must(Members.Distinct().Count() == Members.Length, "members must differ");
+        Must(Members.Distinct().Count() == Members.Length, "members must not contain duplicates");
         foreach (var member in Members.Concat(Myself.Length > 0 ? [new MemberId(Myself)] : []))
             Must(
                 member.Value.LastIndexOf(':') is > 0 and var at && ushort.TryParse(member.Value.AsSpan(at + 1), out _),
-                $"'{member}' is no host:port"
+                $"'{member}' is not a valid host:port"
             );
         Must(
             HandshakeInterval >= TimeSpan.FromMilliseconds(50) && HandshakeInterval <= TimeSpan.FromMinutes(1),

@@ -78,7 +78,7 @@ internal sealed partial class RaftNodeActor
         if (hello.Known is { } known && own.Against(known) is { } why && (own.Folder == known.Folder || State.IsVoter))
         {
             Stop(
-                new InvalidOperationException($"{_parts.Folder} is not what {hello.Member} knows of this member: {why}")
+                new InvalidOperationException($"{_parts.Folder} does not match what {hello.Member} has recorded about this member: {why}")
             );
             return;
         }
@@ -111,7 +111,7 @@ internal sealed partial class RaftNodeActor
                 break;
             case DigestWatch.Verdict.Differ:
                 _log.Error(
-                    "{0}: after entry {1} the members' states differ, and no majority says which are right",
+                    "{0}: the members' states differ after entry {1}, and no majority agrees on one state",
                     _parts.Self,
                     told.Index
                 );

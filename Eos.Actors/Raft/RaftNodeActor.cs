@@ -78,7 +78,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         _files.Upcalls.Attach(Self);
         _log.Info("{0}: {1}", _parts.Self, _files.Report.Opened);
         if (_files.Rebuild is { } rebuild)
-            _log.Warning("{0}: rebuilds its state: {1}", _parts.Self, rebuild.Reason);
+            _log.Warning("{0}: the member rebuilds its state: {1}", _parts.Self, rebuild.Reason);
         Farewell();
     }
 
@@ -268,7 +268,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     {
         if (_closed)
             return;
-        _log.Error(why, "{0}: the member stops: {1}", _parts.Self, why.Message);
+        _log.Error(why, "{0}: the member is stopping: {1}", _parts.Self, why.Message);
         _ = Close($"the member has stopped: {why.Message}");
         _stopped(why);
     }

@@ -20,7 +20,7 @@ internal sealed class Readers(IStateMachine machine, Upcalls upcalls, QdbLimits 
     {
         if (_count >= limits.MaxWaiting)
         {
-            reading.Refused(null, $"too many reads wait here already: {_count} (eos.qdb.max-waiting)");
+            reading.Refused(null, $"too many reads are waiting: {_count} (eos.qdb.max-waiting)");
             return;
         }
         _gathered.Add(reading);

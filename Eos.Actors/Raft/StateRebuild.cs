@@ -12,8 +12,7 @@ internal sealed record StateRebuild(string Reason, LogIndex Until)
         if (state.AppliedUpTo >= Until && !state.NeedsSnapshot)
             return "";
         return state.Leader is null
-            ? $"rebuilding: {Reason}. It waits for a leader. If no other member can lead, restore a backup "
-                + "(eos restore)"
+            ? $"rebuilding: {Reason}. Waiting for a leader. If no other member can become leader, restore a backup (eos restore)"
             : $"rebuilding: {Reason}";
     }
 }
@@ -21,7 +20,7 @@ internal sealed record StateRebuild(string Reason, LogIndex Until)
 /// <summary>Indicates that this member's state digest differs from the one that a majority agrees on.</summary>
 internal sealed class StateDivergedException(LogIndex index)
     : InvalidOperationException(
-        $"after entry {index} this member's state differs from that of a majority: it is rebuilt at the next start"
+        $"after entry {index} this member's state differs from that of a majority: it will be rebuilt at the next start"
     );
 
 /// <summary>Indicates that a member stopped because of a damaged file. The next start tries to repair it.</summary>

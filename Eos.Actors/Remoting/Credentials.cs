@@ -127,8 +127,7 @@ internal sealed class Credentials
             if (e is not AuthenticationException)
                 throw;
             var what =
-                "it does not accept this system's certificate, or speaks no TLS "
-                + $"({e.InnerException?.Message ?? e.Message})";
+                $"it does not accept this system's certificate, or does not use TLS ({e.InnerException?.Message ?? e.Message})";
             throw new RefusedException(what, e) { Caller = caller };
         }
     }
@@ -154,8 +153,8 @@ internal sealed class Credentials
     private string? JudgeByKey(X509Certificate2 other)
     {
         if (_ring is null)
-            return $"this system has no key to compare it with ({KeyFile.ClientKey})";
-        return _ring.Keys.Pins.Accepts(other) ? null : $"it has another key ({KeyFile.ClientKey})";
+            return $"this system has no key to verify it with ({KeyFile.ClientKey})";
+        return _ring.Keys.Pins.Accepts(other) ? null : $"it has a different key ({KeyFile.ClientKey})";
     }
 
     private static Credentials OfFile(string path, string password)
@@ -175,8 +174,7 @@ internal sealed class Credentials
         X509Certificate2Collection authorities = [.. all.Where(IsSelfSigned)];
         if (authorities.Count == 0)
             throw new ConfigurationException(
-                $"{CertificatePath}: {path} holds no authority, so nobody could connect: add the certificate of "
-                    + "the one that signs the nodes'"
+                $"{CertificatePath}: {path} contains no certificate authority, so no peer could connect: add the certificate of the authority that signs the nodes' certificates"
             );
 
         return new Credentials(SslStreamCertificateContext.Create(own, all, offline: true), other =>
@@ -214,7 +212,7 @@ internal sealed class Credentials
         {
             Refusal = other is X509Certificate2 certificate
                 ? judge(certificate)
-                : "it shows no certificate: it has no key";
+                : "it has no key and sent no certificate";
             return Refusal is null;
         }
     }

@@ -52,7 +52,7 @@ internal static class DirectFrame
         var senderSize = BinaryPrimitives.ReadUInt16LittleEndian(frame.AsSpan(3));
         var body = HeadSize + recipientSize + senderSize + frame[5];
         if (body > frame.Length)
-            throw new InvalidDataException($"a message of {frame.Length} bytes ends before its head does");
+            throw new InvalidDataException($"a message of {frame.Length} bytes is shorter than its header");
         var name = Encoding.ASCII.GetString(frame, body - frame[5], frame[5]);
         var manifest = messages?.Named(name) ?? throw new InvalidDataException($"unknown manifest '{name}'");
         return (

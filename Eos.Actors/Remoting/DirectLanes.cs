@@ -79,7 +79,7 @@ internal sealed class DirectLanes
         }
         catch (Exception e)
         {
-            _system.Log.Error(e, "a message of {0} bytes can't be read", frame.Length);
+            _system.Log.Error(e, "a message of {0} bytes can't be decoded and was dropped", frame.Length);
         }
     }
 }

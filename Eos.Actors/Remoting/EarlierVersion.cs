@@ -19,8 +19,7 @@ public static class EarlierVersion
     private const int HeadSize = 9;
 
     private const string Explanation =
-        "this node runs a later version of Eos, which nodes and clients of earlier versions can not connect to: "
-        + "stop all nodes, then start them with one version";
+        "this node runs a later version of Eos, which nodes and clients of earlier versions cannot connect to: stop all nodes, then start them with one version";
 
     /// <summary>
     /// The version probe: a one-byte frame that no version sends for any other purpose. An earlier version replies with

@@ -72,8 +72,7 @@ internal static class Embedding
         ];
         if (taken.Length > 0)
             throw new ConfigurationException(
-                $"the application has {string.Join(" and ", taken)}, which Eos needs: choose another name, or call "
-                    + "EosOptions.UseRaft, with which Eos takes no names"
+                $"the application has {string.Join(" and ", taken)}, which Eos needs: choose another name, or call EosOptions.UseRaft, which avoids the conflict"
             );
     }
 }

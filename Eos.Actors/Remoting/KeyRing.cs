@@ -47,7 +47,7 @@ internal sealed class KeyRing
     public void Store(string current, string? next)
     {
         if (_file.Length == 0)
-            throw new IOException($"its settings have {KeyFile.ClientKey}, which belongs into the keytab");
+            throw new IOException($"{KeyFile.ClientKey} is set in the node's settings; move it to the keytab");
         KeyFile.Replace(_file, current, next);
         lock (_gate)
             _writtenAt = default; // Force a reload, since two writes may have the same timestamp.

@@ -104,7 +104,7 @@ internal sealed class Lane
         lock (_hearing)
         {
             if (link.Number < _newestHeard)
-                throw new InvalidDataException("a newer connection has overtaken this one");
+                throw new InvalidDataException("the peer has switched to a newer connection");
             _newestHeard = link.Number;
             lanes.Deliver(frame);
         }

@@ -25,21 +25,21 @@ internal sealed class LinkMetrics : IDisposable
         Counter("akka.remote.messages.received", "{message}", "Messages received from other nodes and clients.", () =>
             Interlocked.Read(ref _messagesReceived)
         );
-        Counter("akka.remote.bytes.sent", "By", "Their bytes, without TLS.", () => Interlocked.Read(ref _bytesSent));
-        Counter("akka.remote.bytes.received", "By", "Their bytes, without TLS.", () =>
+        Counter("akka.remote.bytes.sent", "By", "Message bytes sent, excluding TLS overhead.", () => Interlocked.Read(ref _bytesSent));
+        Counter("akka.remote.bytes.received", "By", "Message bytes received, excluding TLS overhead.", () =>
             Interlocked.Read(ref _bytesReceived)
         );
         Counter(
             "akka.remote.batches.sent",
             "{write}",
-            "Writes that carried them: several messages may share one.",
+            "Writes to connections; several messages may share one.",
             () => Interlocked.Read(ref _batchesSent)
         );
         Counter("akka.remote.connections.refused", "{connection}", "Connections that had no key or a wrong one.", () =>
             Interlocked.Read(ref _refused)
         );
         Gauge("akka.remote.connections", "{connection}", "Open connections.", () => Interlocked.Read(ref _connections));
-        Gauge("akka.remote.queue", "{message}", "Messages that wait to be written.", () =>
+        Gauge("akka.remote.queue", "{message}", "Messages waiting to be written.", () =>
             Interlocked.Read(ref _queued)
         );
 

@@ -71,6 +71,6 @@ public abstract class MessageSerializer : SerializerWithStringManifest
     private Manifest Row(object message) =>
         _messages.Find(message.GetType())
         ?? throw new System.Runtime.Serialization.SerializationException(
-            $"{message.GetType().FullName} is in no table and must not leave the process"
+            $"{message.GetType().FullName} has no manifest and must not leave the process"
         );
 }

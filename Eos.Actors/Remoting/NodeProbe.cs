@@ -42,7 +42,7 @@ internal sealed class NodeProbe(Config config)
                 .ConnectAsync(new NetworkStream(socket), "", isNode: false, limit.Token)
                 .ConfigureAwait(false);
             var name = await NameAsync(stream, limit.Token).ConfigureAwait(false);
-            return new NodeFinding(place, name, $"{place} is there and takes the key, but serves no names yet");
+            return new NodeFinding(place, name, $"{place} is running and accepts the key, but does not serve the namespace yet");
         }
         catch (RefusedException refused)
         {
@@ -60,7 +60,7 @@ internal sealed class NodeProbe(Config config)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return new NodeFinding(place, null, $"{place} does not answer");
+            return new NodeFinding(place, null, $"{place} does not respond");
         }
     }
 
@@ -69,8 +69,8 @@ internal sealed class NodeProbe(Config config)
             place,
             null,
             _credentials.Exist
-                ? $"{place} has another key than this one, or is no cluster port such as 2552"
-                : $"{place} asks for a key: name the instance's key file by --key or EOS_KEYTAB",
+                ? $"{place} has a different key, or is not a cluster port such as 2552"
+                : $"{place} requires a key: specify the instance's key file with --key or EOS_KEYTAB",
             IsRefused: true
         );
 
@@ -87,7 +87,7 @@ internal sealed class NodeProbe(Config config)
         await stream.ReadExactlyAsync(head, cancel).ConfigureAwait(false);
         var length = BinaryPrimitives.ReadInt32LittleEndian(head) - 1;
         if (head[4] != NameTag || length is < 1 or > LongestName)
-            throw new IOException("it answers with something else than its name");
+            throw new IOException("the response is not a node name");
         var name = new byte[length];
         await stream.ReadExactlyAsync(name, cancel).ConfigureAwait(false);
         return Encoding.UTF8.GetString(name);

@@ -249,7 +249,7 @@ internal sealed class TlsLink : AssociationHandle
         bytes.Slice(0, LengthSize).CopyTo(head);
         var length = BinaryPrimitives.ReadInt32LittleEndian(head);
         if (length <= 0 || length > _largestFrame)
-            throw new InvalidDataException($"a frame of {length} bytes");
+            throw new InvalidDataException($"invalid frame length {length}");
 
         var end = (long)LengthSize + length;
         if (bytes.Length < end)

@@ -95,7 +95,7 @@ public sealed class TlsTransport : Transport
             // If a client reconnects while Akka still has an endpoint for its old connection, Akka only reads the new
             // one and dials for each response. The client must connect once more.
             _lanes.To(place)?.Break();
-            throw new InvalidAssociationException($"{place} does not listen: it is a client that has left");
+            throw new InvalidAssociationException($"{place} can't be reached: it is a client that has disconnected");
         }
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
@@ -131,7 +131,7 @@ public sealed class TlsTransport : Transport
         catch (RefusedException refused)
         {
             _metrics?.Refused();
-            _refusals.Tell($"{place}, which was called", refused.Message);
+            _refusals.Tell($"{place}, outgoing", refused.Message);
             throw new InvalidAssociationException($"no connection with {place}: {refused.Message}", refused);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or IOException)
@@ -146,7 +146,7 @@ public sealed class TlsTransport : Transport
     {
         _listener?.Dispose();
         foreach (var link in _links.Keys)
-            link.Disassociate("the system ends", _log);
+            link.Disassociate("the actor system is shutting down", _log);
         await Task.WhenAll(_links.Keys.Select(link => link.Closed)).ConfigureAwait(false);
         await _stopping.CancelAsync().ConfigureAwait(false);
         _metrics?.Dispose();
@@ -266,8 +266,8 @@ public sealed class TlsTransport : Transport
             if (e is RefusedException { Caller.Length: > 0 } refused)
                 caller = $"{refused.Caller} ({caller})";
             _refusals.Tell(
-                $"{caller}, which has called",
-                e is OperationCanceledException ? "it has not proved itself in time" : e.Message
+                $"{caller}, incoming",
+                e is OperationCanceledException ? "it did not authenticate in time" : e.Message
             );
         }
         finally

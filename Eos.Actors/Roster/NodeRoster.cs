@@ -69,7 +69,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             }
             catch (EosException e)
             {
-                log.Error("the keys and the format of the instance can't be followed: {0}", e.Message);
+                log.Error("failed to update this node to the keys and the format of the instance: {0}", e.Message);
             }
         }
     }
@@ -161,7 +161,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             return;
         file.Write(format);
         Volatile.Write(ref _format, format);
-        log.Info("the data folder has format {0}", format);
+        log.Info("the data folder now has format {0}", format);
     }
 
     private void StoreKeys(KeyRotation rotation)
@@ -172,7 +172,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             if (rotation.IsIn(keys.Pins) || !rotation.Old.Contains(keys.Current.Fingerprint))
                 return;
             ring.Store(keys.Current.Secret, rotation.Secret);
-            log.Info("the keytab has a new cluster key beside the old one");
+            log.Info("the keytab now has a new cluster key in addition to the old one");
         }
         else if (keys.Next is { } next && next.Fingerprint == rotation.New)
         {

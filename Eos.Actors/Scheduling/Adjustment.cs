@@ -95,10 +95,10 @@ public static class Adjustment
         if (r.Serving.Length < r.Layout.Needed)
             return new Refusal(
                 Errno.NetworkUnreachable,
-                $"{r.Serving.Length} stripes are online, it takes {r.Layout.Needed} to make others"
+                $"{r.Serving.Length} stripes are online, but {r.Layout.Needed} are needed to rebuild the others"
             );
         return r.KeepsAll && r.Serving.Length < r.Locations.Length
-            ? new Refusal(Errno.NetworkUnreachable, "a stripe is offline: it is replaced, or nothing is made")
+            ? new Refusal(Errno.NetworkUnreachable, "a stripe is offline, and no stripe can be rebuilt without replacing it")
             : null;
     }
 }

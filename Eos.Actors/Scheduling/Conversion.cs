@@ -81,7 +81,7 @@ internal sealed record Conversion(LayoutId Layout, string Place)
                     id.Type <= LayoutType.Replica
                     && id.Stripes <= (id.Type == LayoutType.Plain ? 1 : LayoutPolicy.MaxStripes)
                 );
-            return (id, isKnown ? CodedLayout.Against(id) : new Refusal(Errno.Invalid, $"'{text}' is no layout"));
+            return (id, isKnown ? CodedLayout.Against(id) : new Refusal(Errno.Invalid, $"'{text}' is not a valid layout"));
         }
 
         var parts = text.StartsWith("rs:", StringComparison.Ordinal) ? [text] : text.Split(':', 2);

@@ -28,7 +28,7 @@ internal static class ConversionPolicy
             ? Conversion.Check(Conversion.RulePrefix, layout)
             : Invalid("LAYOUT@SPACE");
 
-        Refusal Invalid(string wanted) => new(Errno.Invalid, $"'{key}' is {wanted}, not '{value}'");
+        Refusal Invalid(string wanted) => new(Errno.Invalid, $"'{key}' must be {wanted}, not '{value}'");
     }
 
     /// <summary>Returns the conversion for a file, or null if no rule matches or the file already conforms.</summary>

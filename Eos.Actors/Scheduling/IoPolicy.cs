@@ -93,10 +93,10 @@ public static class IoPolicy
                 Errno.Invalid,
                 plain switch
                 {
-                    "bandwidth" => $"bandwidth is a number of MB/s, not '{value}'",
-                    "iotype" => $"iotype is one of {string.Join(' ', Types)}, not '{value}'",
-                    "iopriority" => $"iopriority is idle, rt:0 to rt:7 or be:0 to be:7, not '{value}'",
-                    _ => $"schedule is 0 or 1, not '{value}'",
+                    "bandwidth" => $"bandwidth must be a number of MB/s, not '{value}'",
+                    "iotype" => $"iotype must be one of {string.Join(' ', Types)}, not '{value}'",
+                    "iopriority" => $"iopriority must be idle, rt:0 to rt:7 or be:0 to be:7, not '{value}'",
+                    _ => $"schedule must be 0 or 1, not '{value}'",
                 }
             );
     }

@@ -128,7 +128,7 @@ public static class LayoutPolicy
         name switch
         {
             "placementpolicy" => PlacementPolicy.Parse(value) is null
-                ? Invalid($"placement policy '{value}' is none of scattered, hybrid:<geotag> and gathered:<geotag>")
+                ? Invalid($"placement policy '{value}' is not one of scattered, hybrid:<geotag> or gathered:<geotag>")
                 : null,
             "bookingsize" => ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
                 ? null
@@ -178,7 +178,7 @@ public static class LayoutPolicy
             ?? Policy(q, q.Usual.Space, "space")
             ?? q.Usual.Space;
         if (space.Length == 0)
-            return (choice, Invalid("the space has no name"));
+            return (choice, Invalid("the space name is empty"));
         if (!Serves(q, space))
         {
             var others = FindSpace(q, space)?.Policies.GetValueOrDefault("altspaces") ?? "";
@@ -230,7 +230,7 @@ public static class LayoutPolicy
                     choice,
                     new Refusal(
                         Errno.NotSupported,
-                        $"layout '{value}' is not supported: plain, replica, {CodedLayout.Names} are"
+                        $"layout '{value}' is not supported: use one of plain, replica, {CodedLayout.Names}"
                     )
                 );
             case "nstripes" when choice.Type == LayoutType.Rs:
@@ -252,7 +252,7 @@ public static class LayoutPolicy
                     ? (choice with { BlockSizeCode = code }, null)
                     : (choice, Invalid($"blocksize '{value}' is not one of {string.Join(' ', BlockSizes)}"));
             case "space":
-                return value.Length > 0 ? (choice, null) : (choice, Invalid("the space has no name"));
+                return value.Length > 0 ? (choice, null) : (choice, Invalid("the space name is empty"));
             default:
                 return (choice, null);
         }

@@ -27,5 +27,5 @@ public static class LayoutWarning
         return refusal is not null ? Say(refusal.Text) : Placement.Weakness(request, chosen, candidates);
     }
 
-    private static string Say(string why) => $"no file can be stored like that now: {why}";
+    private static string Say(string why) => $"no file can currently be stored with these settings: {why}";
 }

@@ -131,8 +131,7 @@ public static class Placement
         }
         return Refuse(
             Errno.NoSpace,
-            $"no group of space '{request.Space}' has {request.Replicas} filesystem(s) on different nodes with "
-                + $"room for {request.Size} bytes"
+            $"no group of space '{request.Space}' has {request.Replicas} filesystem(s) on different nodes with {request.Size} bytes free"
         );
     }
 
@@ -229,8 +228,7 @@ public static class Placement
             return "";
         var (node, stripes) = StripePlacement.MaxOnNode(candidates.Where(c => filesystems.Contains(c.Fs)));
         return stripes > request.Parities
-            ? $"files can't be read without node {node}: it has {stripes} of {filesystems.Length} stripes, and "
-                + $"{request.Parities} may be lost"
+            ? $"files can't be read without node {node}: it has {stripes} of {filesystems.Length} stripes, and only {request.Parities} may be lost"
             : "";
     }
 

@@ -163,7 +163,7 @@ internal static class RepairPlan
         var staying = health.All.Except(health.Dead).Where(place => place != replaced).ToList();
         var home = health.All.First();
         if (q.Candidates.FirstOrDefault(candidate => candidate.Fs == home.Fs) is not { Space: var space })
-            return new RepairStep.Stuck(new Refusal(Errno.TryAgain, $"filesystem {home.Fs} is in no group"));
+            return new RepairStep.Stuck(new Refusal(Errno.TryAgain, $"filesystem {home.Fs} is not in any group"));
 
         var wanted = PlacementRequest.For(space, health.Layout, q.Size, q.Turn) with
         {
@@ -187,7 +187,7 @@ internal static class RepairPlan
         return new RepairStep.Stuck(
             new Refusal(
                 mayPass ? Errno.NetworkUnreachable : Errno.NoSpace,
-                $"group {home.Group} has no further writable filesystem{where} with room for it"
+                $"group {home.Group} has no further writable filesystem{where} with enough free space"
             )
         );
     }

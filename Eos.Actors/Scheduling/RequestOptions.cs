@@ -112,7 +112,7 @@ public sealed record RequestOptions
             else if (With(options, key, value) is { } next)
                 options = next;
             else
-                refusal ??= new Refusal(Errno.Invalid, $"{key}: '{value}' says nothing");
+                refusal ??= new Refusal(Errno.Invalid, $"{key}: '{value}' is not a valid value");
         }
         return (options, refusal);
     }

@@ -29,8 +29,7 @@ internal static class StripePlacement
                 [],
                 new Refusal(
                     Errno.NoSpace,
-                    $"no group of space '{request.Space}' has {request.Replicas} filesystem(s) with room for "
-                        + $"{request.Size} bytes each"
+                    $"no group of space '{request.Space}' has {request.Replicas} filesystem(s) with {request.Size} bytes free each"
                 )
             );
         return ([.. best.Select(c => c.Fs)], null);

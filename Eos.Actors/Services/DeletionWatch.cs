@@ -131,7 +131,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         if (isPaused && !_wasPaused)
             Context.GetLogger().Warning("{0}", DeletionPause.Refusal.Text);
         else if (_wasPaused && !isPaused)
-            Context.GetLogger().Info("automatic deletion continues");
+            Context.GetLogger().Info("automatic deletion has resumed");
         _wasPaused = isPaused;
     }
 

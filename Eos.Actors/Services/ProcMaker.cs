@@ -89,7 +89,7 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
         if (answer is not (Done or Refused))
             return; // Retried at the next tick.
         if (answer is Refused refused)
-            Context.GetLogger().Warning("{0} can't be made: {1}", _toMake.Peek().Path, refused.Text);
+            Context.GetLogger().Warning("can't create directory {0}: {1}", _toMake.Peek().Path, refused.Text);
         _toMake.Dequeue();
         if (_toMake.Count > 0)
             Go();

@@ -14,7 +14,7 @@ namespace Eos.Services;
 /// A master service that purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>.
 /// Each purge is a request to the local gateway with no time limit. Lost requests are retried.
 /// </summary>
-[Obsolete("The master runs this work by itself; see `eos service ls`.")]
+[Obsolete("The master runs this service automatically; see `eos service ls`.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecycleCleaner : ReceiveActor, IWithTimers
 {
@@ -85,7 +85,7 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
                 Context
                     .GetLogger()
                     .Warning(
-                        "recycle bin: {0} entries could not be removed, the first one: {1}",
+                        "recycle bin: {0} entries could not be removed; the first error: {1}",
                         report.Lines.Length - 1,
                         report.Lines[1]
                     );

@@ -17,7 +17,7 @@ namespace Eos.Services;
 /// with the files, so none is missed. For each one it sends <c>file adjustreplica</c> to the local gateway, and retries
 /// with backoff until the file leaves the index.
 /// </summary>
-[Obsolete("The master runs this work by itself; see `eos service ls`.")]
+[Obsolete("The master runs this service automatically; see `eos service ls`.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StripeKeeper : ReceiveActor, IWithTimers
 {
@@ -48,7 +48,7 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
         Receive<Look>(_ => Read());
         Receive<Seen>(seen => HandleRows(seen.Answer as IndexRows));
         Receive<GatewayProtocol.Refused>(refused =>
-            Context.GetLogger().Info("stripes of a file can't be made now: {0}", refused.Text)
+            Context.GetLogger().Info("can't rebuild the stripes of a file now: {0}", refused.Text)
         );
         Receive<IFinal>(_ => { });
     }

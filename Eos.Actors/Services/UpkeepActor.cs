@@ -69,7 +69,7 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
         Receive<Settled>(_ => Next());
         Receive<Compacted>(HandleCompacted);
         Receive<NotInTime>(_ =>
-            HandleCompacted(new Compacted("a node", 0, 0, "it has not compacted its files in time"))
+            HandleCompacted(new Compacted("a node", 0, 0, "timed out while compacting its files"))
         );
         Receive<Forget>(m =>
         {
@@ -112,7 +112,7 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
         (_state, var begins) = CompactionRules.Tick(_state, Now);
         if (!begins)
             return;
-        Context.GetLogger().Info("compaction begins");
+        Context.GetLogger().Info("compaction started");
         _run = (0, 0, []);
         _walk = Context.ActorOf(CondenseWalk.Props(_parts.FindLong, _parts.Directories, _parts.Settings));
     }
@@ -125,7 +125,7 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
         Context
             .GetLogger()
             .Info(
-                "{0} directories were told to store their state, {1} of them have not answered",
+                "requested snapshots from {0} directories; {1} of them did not respond",
                 walked.Told,
                 walked.Lost
             );
@@ -160,9 +160,9 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
         Timers.Cancel("step");
         _state = CompactionRules.Ended(_state, _run.Before, _run.After, string.Join("; ", _run.Troubles), Now);
         if (_run.Troubles.IsEmpty)
-            Context.GetLogger().Info("compaction has ended: {0} bytes became {1}", _run.Before, _run.After);
+            Context.GetLogger().Info("compaction finished: {0} bytes before, {1} bytes after", _run.Before, _run.After);
         else
-            Context.GetLogger().Error("compaction has failed: {0}", _state.Trouble);
+            Context.GetLogger().Error("compaction failed: {0}", _state.Trouble);
     }
 
     private void HandleCompacted(Compacted done)

@@ -9,12 +9,12 @@ internal sealed class LoadMeter : IDisposable
 
     public LoadMeter(LoadHistory history)
     {
-        Count("eos_read_bytes", "Bytes that clients have read here", load => load.BytesRead);
-        Count("eos_written_bytes", "Bytes that clients have written here", load => load.BytesWritten);
-        Count("eos_requests", "Requests for names and commands", load => load.Requests);
-        Count("eos_requests_refused", "Requests that were the caller's mistake", load => load.Refused);
+        Count("eos_read_bytes", "Bytes that clients have read from this node", load => load.BytesRead);
+        Count("eos_written_bytes", "Bytes that clients have written to this node", load => load.BytesWritten);
+        Count("eos_requests", "Namespace requests and commands", load => load.Requests);
+        Count("eos_requests_refused", "Requests that failed with a client error", load => load.Refused);
         Count("eos_requests_failed", "Requests that the instance could not serve", load => load.Failed);
-        Count("eos_request_seconds", "Time that all requests have taken", load => load.Microseconds / 1e6);
+        Count("eos_request_seconds", "Total duration of all requests", load => load.Microseconds / 1e6);
 
         void Count(string name, string description, Func<Load, double> read) =>
             _meter.CreateObservableCounter(name, () => read(history.Total), description: description);

@@ -192,7 +192,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or SocketException)
         {
             if (_trouble != failure.Message)
-                Context.GetLogger().Warning("reports of transfers are lost: {0}", _trouble = failure.Message);
+                Context.GetLogger().Warning("can't write transfer reports, so they are lost: {0}", _trouble = failure.Message);
         }
     }
 

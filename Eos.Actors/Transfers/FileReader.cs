@@ -234,5 +234,5 @@ public sealed class FileReader : IAsyncDisposable
     }
 
     private EosException Mismatch(Checksum value) =>
-        _replica.Broken($"its bytes have checksum {value.Hex}, {Record.Checksum.Hex} was stored");
+        _replica.Broken($"the data has checksum {value.Hex}, but the stored checksum is {Record.Checksum.Hex}");
 }

@@ -62,7 +62,7 @@ public sealed partial class FileWriter
         while (before.Read(buffer, _size) is var read and > 0)
             await DistributeAsync(new ReadOnlySequence<byte>(buffer, 0, read), cancel);
         if (_upload!.Progress != before.Noted)
-            throw new EosException(Errno.InputOutput, "bytes that came before the server stopped are lost");
+            throw new EosException(Errno.InputOutput, "the data received before the server stopped was lost");
         _upload.NoteProgress();
     }
 

@@ -90,7 +90,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         at == _size && !TakesList
             ? TransferStep.Run(StoreAsync(bytes, cancel))
             : Task.FromResult<TransferRefusal?>(
-                new TransferRefusal(Errno.NotSupported, $"byte {_size} comes next, not {at}: files are stored whole")
+                new TransferRefusal(Errno.NotSupported, $"writes must be sequential: expected offset {_size}, but got {at}")
             );
 
     /// <summary>Writes all data from the source. Returns null on success.</summary>
@@ -154,7 +154,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         );
         var type = SumType;
         if (!ChecksumStream.Knows(type))
-            throw new EosException(Errno.NotSupported, $"checksum type {type.Name()} is not computed here");
+            throw new EosException(Errno.NotSupported, $"checksum type {type.Name()} is not supported by this server");
         // The disk checksums what it stores, but the head of an erasure-coded upload does not store the whole file.
         var types = _checks.Sums.Select(sum => sum.Type).Append(type).Distinct();
         _sums = [.. types.Where(other => other != type || _stripes is not null).Select(ChecksumStream.Create)];
@@ -325,5 +325,5 @@ public sealed partial class FileWriter : IAsyncDisposable
             await _stripes.DisposeAsync();
     }
 
-    private EosException TooLarge() => new(Errno.FileTooLarge, $"at most {_limit} bytes are allowed here");
+    private EosException TooLarge() => new(Errno.FileTooLarge, $"the file exceeds the max size of {_limit} bytes");
 }

@@ -51,8 +51,7 @@ internal sealed class HeadCommit(
             throw new PeerFault(
                 fs,
                 Errno.InputOutput,
-                $"filesystem {fs} has stored {other.Size} bytes with checksum {other.Checksum?.Hex}, this one "
-                    + $"{mine.Size} with {mine.Checksum.Hex}"
+                $"filesystem {fs} has stored {other.Size} bytes with checksum {other.Checksum?.Hex}, but the local copy has {mine.Size} bytes with checksum {mine.Checksum.Hex}"
             );
     }
 
@@ -66,7 +65,7 @@ internal sealed class HeadCommit(
         catch (Exception lost) when (lost is PeerFault or OperationCanceledException)
         {
             parts.Notice(
-                $"filesystem {other.Place.Fs} was not told what became of open {here.Capability.Open}, and will ask: "
+                $"can't notify filesystem {other.Place.Fs} of the outcome of open {here.Capability.Open}; it will query the outcome itself: "
                     + lost.Message
             );
         }

@@ -27,7 +27,7 @@ internal sealed class NoBytes(Capability capability) : IFileBytes
     public static bool AreMeantBy(Capability capability) => capability.Content.Size == 0 && capability.Open == default;
 
     public ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        throw Broken($"it has no byte at {at}");
+        throw Broken($"the file is empty, so there is no byte at offset {at}");
 
     public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel) => throw failure;
 

@@ -46,12 +46,12 @@ internal sealed class PartJoin(
     public async Task PullAsync(ChainGrant part, CancellationToken cancel)
     {
         var (path, content) = (part.Capability.Path, part.Capability.Content);
-        var elsewhere = part.Position < 0 ? new EosException(Errno.NoDevice, "it is on other filesystems") : null;
+        var elsewhere = part.Position < 0 ? new EosException(Errno.NoDevice, "the part is on other filesystems") : null;
         await using var bytes = await FromSourceAsync(
             FileReader.OpenBytesAsync(server.Peers, settings, new(part, gate), alone: false, elsewhere, cancel)
         );
         if (bytes.Record.Generation > part.Capability.Generation)
-            throw new EosException(Errno.CrossDevice, $"{path} was changed meanwhile");
+            throw new EosException(Errno.CrossDevice, $"{path} was changed during the copy");
 
         using var sum = ChecksumStream.Create(content.Checksum.Type);
         using var buffer = MemoryPool<byte>.Shared.Rent(PullBytes);
@@ -65,7 +65,7 @@ internal sealed class PartJoin(
         }
 
         if (content.Checksum.Hex.Length > 0 && sum.FinishValue() != content.Checksum)
-            throw new EosException(Errno.CrossDevice, $"{path} does not have its checksum");
+            throw new EosException(Errno.CrossDevice, $"{path} does not match its checksum");
     }
 
     /// <summary>Appends a local part, verifying even shared blocks. Fails with EXDEV if it is not local.</summary>
@@ -78,7 +78,7 @@ internal sealed class PartJoin(
             || head.Checksum != part.Content.Checksum
             || (ulong)bytes.Length != part.Content.Size
         )
-            throw new EosException(Errno.CrossDevice, $"{part.Path}: this filesystem has no whole replica of it");
+            throw new EosException(Errno.CrossDevice, $"{part.Path}: this filesystem has no complete replica of the file");
         if (bytes.Length > 0)
             upload.Share(bytes);
         using var buffer = MemoryPool<byte>.Shared.Rent(BlockTable.UsualBlockSize);
@@ -105,7 +105,7 @@ internal sealed class PartJoin(
         }
         catch (DiskFault missing) when (missing.Why == Errno.NoEntry)
         {
-            throw new EosException(Errno.CrossDevice, $"{part.Path}: this filesystem has no replica of it");
+            throw new EosException(Errno.CrossDevice, $"{part.Path}: this filesystem has no replica of the file");
         }
     }
 }

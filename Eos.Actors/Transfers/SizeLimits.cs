@@ -10,11 +10,11 @@ internal static class SizeLimits
     public static void Check(Capability capability, ulong size)
     {
         if (capability.Content.MaxSize is > 0 and var max && size > max)
-            throw new EosException(Errno.FileTooLarge, $"at most {max} bytes are allowed here");
+            throw new EosException(Errno.FileTooLarge, $"the file exceeds the max size of {max} bytes");
         if (size > capability.Allowed)
             throw new EosException(
                 Errno.QuotaExceeded,
-                $"{size} bytes: the quota of the file's owner leaves {capability.Allowed}"
+                $"a size of {size} bytes exceeds the remaining quota of the file's owner, {capability.Allowed} bytes"
             );
     }
 }

@@ -13,7 +13,7 @@ internal static class StoredBytesRules
     /// </summary>
     public static string? WhyBroken(IStoredBytes stored, CapabilityContent content) =>
         (ulong)stored.Length != stored.Head.Size
-            ? $"{stored.Length} bytes are on disk, {stored.Head.Size} were stored"
+            ? $"{stored.Length} bytes are on disk, but {stored.Head.Size} were stored"
             : WhyBroken(stored.Head, content);
 
     /// <summary>Returns how the record differs from the capability, or null. Does not check the data on disk.</summary>
@@ -22,23 +22,23 @@ internal static class StoredBytesRules
         if (content.Layout.IsCoded)
             return WhyNoStripe(record, content);
         if (record.Stripe is not null)
-            return "it is a stripe of another layout";
+            return "it is a stripe, but the file is not erasure-coded";
         if (content.Size is { } size && size != record.Size)
-            return $"{record.Size} bytes are stored, the namespace has {size}";
+            return $"the stored size is {record.Size} bytes, but the namespace has {size}";
         return content.Checksum is { Hex.Length: > 0 } sum && sum != record.Checksum
-            ? $"stored with checksum {record.Checksum.Hex}, the namespace has {sum.Hex}"
+            ? $"the stored checksum is {record.Checksum.Hex}, but the namespace has {sum.Hex}"
             : null;
     }
 
     private static string? WhyNoStripe(ReplicaRecord record, CapabilityContent content)
     {
         if (record.Stripe is not { } stripe || stripe.Index >= content.Layout.Stripes)
-            return "it is no stripe of the file";
+            return "the stored data is not a stripe of the file";
         if (stripe.Format != StripeGeometry.Format)
-            return $"its stripes have format {stripe.Format}, {StripeGeometry.Format} is known here";
+            return $"stripe format {stripe.Format} is not supported; this node supports format {StripeGeometry.Format}";
         var length = (ulong)StripeGeometry.Of(content.Layout, content.Size ?? 0).StripeLength;
         return content.Size is null || length == record.Size
             ? null
-            : $"the stripe has {record.Size} bytes, {length} are needed";
+            : $"the stripe has {record.Size} bytes, but {length} are expected";
     }
 }

@@ -56,7 +56,7 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
             if (announced is null)
                 continue;
             if (size is not null && size != announced)
-                throw Invalid($"sizes differ: {size} bytes were announced, now {announced}");
+                throw Invalid($"conflicting sizes: both {size} and {announced} bytes were announced");
             size = announced;
         }
 
@@ -70,16 +70,16 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
     internal void Compare(ulong size, Func<ChecksumType, Checksum> computed, Capability capability)
     {
         if (Size is { } announced && announced != size)
-            throw Invalid($"{announced} bytes were announced, {size} came");
+            throw Invalid($"{announced} bytes were announced, but {size} were received");
         if (size < capability.Content.MinSize)
-            throw Invalid($"{size} bytes came, at least {capability.Content.MinSize} are needed here");
+            throw Invalid($"{size} bytes were received, but the min file size is {capability.Content.MinSize} bytes");
         foreach (var sum in Sums)
         {
             var real = computed(sum.Type);
             if (real.Hex == sum.Hex)
                 continue;
             var name = DigestHeader.Name(sum.Type);
-            throw Invalid($"{Mismatch}: {name} {sum.Hex} was announced, the bytes have {real.Hex}");
+            throw Invalid($"{Mismatch}: {name} {sum.Hex} was announced, but the received data has {real.Hex}");
         }
     }
 
@@ -96,7 +96,7 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
     {
         var type = layout;
         if (name.Length > 0 && (!ChecksumNames.TryParse(name, out type) || type != layout))
-            throw Invalid($"checksum type '{name}' is not the file's, which is {layout.Name()}");
+            throw Invalid($"checksum type '{name}' does not match the file's checksum type, {layout.Name()}");
         if (value.Length == 0)
             return null;
         if (layout == ChecksumType.None)

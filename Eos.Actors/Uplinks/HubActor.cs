@@ -205,7 +205,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             if (node.Caller is not null && ++node.CallerSilence > _parts.Settings.Silence)
                 node.Caller = null;
             if (++node.Silence > _parts.Settings.Silence)
-                Remove(node, "is silent");
+                Remove(node, "has stopped sending heartbeats");
             else if (node.ChooseWay())
                 _parts.Views.Tell(new ViewProtocol.LinkRouted(node.Name, node.Via));
         }
@@ -255,7 +255,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     {
         var node = _nodes[run] = new HubNode(run, ActorAt(Context.System, run.Place, UplinkName)) { Relayed = relayed };
         _parts.Linked.Add(run, node.Uplink.Path.Address);
-        Context.GetLogger().Info("the node {0} is linked", run);
+        Context.GetLogger().Info("node {0} is linked", run);
         return node;
     }
 
@@ -264,7 +264,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         _nodes.Remove(node.Ledger.Node);
         _parts.Linked.Remove(node.Ledger.Node);
         _parts.Views.Tell(new ViewProtocol.LinkLost(node.Name));
-        Context.GetLogger().Info("the node {0} {1}", node.Name, why);
+        Context.GetLogger().Info("node {0} {1}", node.Name, why);
     }
 
     /// <summary>Reads the cluster state, but only while some node sends heartbeats to this hub.</summary>

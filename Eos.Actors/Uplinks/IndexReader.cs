@@ -15,7 +15,7 @@ namespace Eos.Uplinks;
 /// <param name="uplink">Null on a cluster member, which has only the direct route.</param>
 internal sealed class IndexReader(Func<IQuestion, TimeSpan?, Task<IAnswer>> readDirectly, IActorRef? uplink)
 {
-    private static readonly KvClient.Unknown Unanswered = new("no gateway has answered in time");
+    private static readonly KvClient.Unknown Unanswered = new("no gateway responded in time");
 
     private volatile bool _usesGateway;
 

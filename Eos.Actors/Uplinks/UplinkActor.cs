@@ -83,7 +83,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     protected override void PreStart() => Self.Tell(new Tick());
 
     /// <summary>Restarts the node, since a new actor cannot continue this incarnation's change numbers.</summary>
-    protected override void PostRestart(Exception reason) => Restart($"its uplink has failed: {reason.Message}");
+    protected override void PostRestart(Exception reason) => Restart($"the uplink failed: {reason.Message}");
 
     private void Turn()
     {
@@ -96,7 +96,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
             _parts.FindGateways().PipeTo(Self);
         }
         if (_unanswered++ >= _parts.Settings.Isolation)
-            Restart("no gateway has answered for eos.formation.isolation");
+            Restart("no gateway has responded within eos.formation.isolation");
 
         SendAll(report => report);
         _demand = [];
@@ -149,7 +149,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     {
         if (_rows is not null && ClusterOf(rows) != ClusterOf(_rows))
         {
-            Restart("all gateways have stopped, and have formed a new cluster");
+            Restart("all gateways stopped and then formed a new cluster");
             return;
         }
         if (rows.Version < _rows?.Version)
@@ -171,7 +171,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     private void Follow(GatewayList gateways)
     {
         if (gateways.HasOld)
-            Restart("a gateway of an earlier version has started, which sees only members of the cluster");
+            Restart("a gateway of an earlier version has started, which supports only nodes that are cluster members");
         else if (!gateways.Places.IsEmpty)
             _gateways.Know(gateways.Places);
     }
@@ -198,7 +198,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
         if (_isEnding)
             return;
         _isEnding = true;
-        Context.GetLogger().Warning("this node begins anew: {0}", why);
+        Context.GetLogger().Warning("this node is restarting: {0}", why);
         _parts.Restart();
     }
 

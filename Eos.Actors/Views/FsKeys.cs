@@ -47,11 +47,11 @@ public static class FsKeys
         if (key == FsConfiguration.StatusKey)
             return CheckStatus(value, fs);
         if (key == FsConfiguration.HeadroomKey)
-            return ByteCount.Parse(value) is null ? Invalid($"headroom is a size, not '{value}'") : null;
+            return ByteCount.Parse(value) is null ? Invalid($"headroom must be a size, not '{value}'") : null;
         if (Numbers.Contains(key))
             return ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
                 ? null
-                : Invalid($"{key} is a number, not '{value}'");
+                : Invalid($"{key} must be a number, not '{value}'");
         return TextKeys.Contains(key) && !value.Any(char.IsControl)
             ? null
             : Invalid($"not an allowed parameter: '{key}'");
@@ -110,7 +110,7 @@ public static class FsKeys
     {
         if (FsConfiguration.Parse(value) is not { } status)
             return Invalid(
-                $"configstatus is one of rw, wo, ro, drain, groupdrain, draindead, empty and off, not '{value}'"
+                $"configstatus must be one of rw, wo, ro, drain, groupdrain, draindead, empty and off, not '{value}'"
             );
         return status == FstProtocol.ConfigStatus.Empty && fs is { Report.Usage.Replicas: > 0 and var files }
             ? Invalid(

@@ -50,8 +50,7 @@ public static class FsPlaces
                 "",
                 new Refusal(
                     Errno.Invalid,
-                    $"no group of space '{space}' has room for a filesystem of {node}: groupsize, groupmod and the "
-                        + "node's other filesystems forbid it"
+                    $"no group of space '{space}' has room for a filesystem of {node}: each group allowed by groupmod has reached groupsize or already has a filesystem of that node"
                 )
             );
     }
@@ -63,9 +62,9 @@ public static class FsPlaces
             .ToList();
         var size = Number(s, ViewConfiguration.SpaceOf(group), ViewConfiguration.GroupSizeKey);
         if (size > 0 && members.Count >= size)
-            return new Refusal(Errno.Invalid, $"group '{group}' has its {size} filesystems");
+            return new Refusal(Errno.Invalid, $"group '{group}' is full: it already has {size} filesystems");
         return members.Any(h => h.Report.Identity.Node == node)
-            ? new Refusal(Errno.Invalid, $"group '{group}' has a filesystem of {node}")
+            ? new Refusal(Errno.Invalid, $"group '{group}' already has a filesystem of {node}")
             : null;
     }
 

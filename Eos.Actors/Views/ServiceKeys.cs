@@ -14,7 +14,7 @@ internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
         new($"{string.Join(", ", parts[..^1])} or {parts[^1]}", parts.Contains);
 
     public static ValueRule Whole(int least, int max = int.MaxValue) =>
-        new(max == int.MaxValue ? $"a number from {least}" : $"a number from {least} to {max}", text =>
+        new(max == int.MaxValue ? $"a number of at least {least}" : $"a number from {least} to {max}", text =>
             int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= least && n <= max
         );
 
@@ -28,7 +28,7 @@ internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
             : null;
 
     public Refusal? Check(string key, string value) =>
-        Allows(value) ? null : new Refusal(Errno.Invalid, $"'{key}' is {Wanted}, not '{value}'");
+        Allows(value) ? null : new Refusal(Errno.Invalid, $"'{key}' must be {Wanted}, not '{value}'");
 }
 
 /// <summary>
@@ -87,7 +87,7 @@ internal static class ServiceKeys
             ? known.Rule.Check(key, value)
             : new Refusal(
                 Errno.Invalid,
-                $"'{key}' is no key of {service}: it has {string.Join(", ", KeysOf(service).DefaultIfEmpty("none"))}"
+                $"'{key}' is not a key of {service}; valid keys: {string.Join(", ", KeysOf(service).DefaultIfEmpty("none"))}"
             );
 
     /// <summary>Returns the revision that sets a validated value. Fsck repair requires collection to be on.</summary>
@@ -98,7 +98,7 @@ internal static class ServiceKeys
         {
             ("fsck", "repair", "on") when !IsOn(now, "fsck.collect") => Revision.Refuse(
                 Errno.Invalid,
-                "fsck repairs only while it collects: run 'fsck config collect on' first"
+                "fsck repair requires collection: run 'fsck config collect on' first"
             ),
             ("fsck", "collect", "off") => revision.And(Section, "fsck.repair", "off"),
             _ => revision,

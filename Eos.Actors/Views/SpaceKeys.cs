@@ -155,7 +155,7 @@ public static class SpaceKeys
     public static Refusal? Check(string key, string value)
     {
         if (value.Length is 0 or > 4096 || value.Any(char.IsControl))
-            return Invalid($"the value of '{key}' is empty, longer than 4096 characters or has unprintable ones");
+            return Invalid($"the value of '{key}' is empty, is longer than 4096 characters or contains control characters");
         if (key.StartsWith(ViewConfiguration.PolicyPrefix, StringComparison.Ordinal))
             return CheckPolicy(key[ViewConfiguration.PolicyPrefix.Length..], value);
         if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
@@ -164,24 +164,24 @@ public static class SpaceKeys
             return IsIoPolicy(key)
                 ? IoPolicy.Check(key, value)
                 : Invalid(
-                    $"'{key}' is no policy: NAME:r, NAME:w, and behind them .group:, .user: or .app: and a name are"
+                    $"'{key}' is not a valid policy; use NAME:r or NAME:w, optionally followed by .group:, .user: or .app: and a name"
                 );
         if (OfServices.TryGetValue(key, out var rule))
             return rule.Check(key, value);
         if (Switches.Contains(key))
-            return value is "on" or "off" ? null : Invalid($"'{key}' is on or off, not '{value}'");
+            return value is "on" or "off" ? null : Invalid($"'{key}' must be on or off, not '{value}'");
         if (Sizes.Contains(key))
-            return ByteCount.Parse(value) is null ? Invalid($"'{key}' is a size, not '{value}'") : null;
+            return ByteCount.Parse(value) is null ? Invalid($"'{key}' must be a size, not '{value}'") : null;
         if (Numbers.Contains(key))
             return ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
                 ? null
-                : Invalid($"'{key}' is a number, not '{value}'");
+                : Invalid($"'{key}' must be a number, not '{value}'");
         return
             TextKeys.Contains(key)
             || Families.Any(f => key.StartsWith(f, StringComparison.Ordinal) && key.Length > f.Length)
                 && key.All(IsOfKey)
             ? null
-            : Invalid($"'{key}' is no key of a space");
+            : Invalid($"'{key}' is not a configuration key of a space");
     }
 
     /// <summary>
@@ -210,7 +210,7 @@ public static class SpaceKeys
         if (IsIoPolicy(name))
             return IoPolicy.Check(name, value);
         if (!Policies.Contains(name))
-            return Invalid($"'{name}' is no policy");
+            return Invalid($"'{name}' is not a known policy");
 
         var key = ViewConfiguration.PolicyPrefix + name;
         return key.StartsWith(ConversionPolicy.Key, StringComparison.Ordinal)
@@ -233,7 +233,7 @@ public static class SpaceKeys
         (key.StartsWith("sys.", StringComparison.Ordinal) || key.StartsWith("user.", StringComparison.Ordinal))
         && key.All(IsOfKey)
             ? null
-            : Invalid($"'{key}' is no attribute: sys.… and user.… are");
+            : Invalid($"'{key}' is not a valid attribute name; use sys.NAME or user.NAME");
 
     private static bool IsOfKey(char c) =>
         !char.IsWhiteSpace(c) && !char.IsControl(c) && c is not ('=' or '"' or '#' or '/');

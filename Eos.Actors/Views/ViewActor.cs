@@ -34,7 +34,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
         _instance = instance;
         Receive<FstProtocol.FsReport>(
             _ => !IsOfCluster(Sender),
-            _ => Context.GetLogger().Warning("a report of a filesystem came from {0}: not believed", Sender)
+            _ => Context.GetLogger().Warning("ignoring a filesystem report from untrusted sender {0}", Sender)
         );
         Receive<FstProtocol.FsReport>(report =>
         {
@@ -45,7 +45,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
             _state = next;
             _servers[report.Identity.Id] = Sender;
             if (known is null)
-                Context.GetLogger().Info("filesystem {0} is known from now on", report.Identity);
+                Context.GetLogger().Info("discovered filesystem {0}", report.Identity);
             if (known is null || known.IsLost != next.Reported[report.Identity.Id].IsLost)
                 PublishNow();
         });
@@ -58,11 +58,11 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
                 Mark(
                     node.Filesystems.Where(fs => _state.Reported[fs].Pulse?.Node == lost.Node),
                     clock.Now,
-                    "its node is lost"
+                    "its node is unreachable or has stopped"
                 );
         });
-        Receive<ViewProtocol.NodeLost>(lost => Mark(FilesystemsOf(lost.Node), clock.Now, "its node is lost"));
-        Receive<ViewProtocol.NodeReached>(back => Mark(FilesystemsOf(back.Node), null, "its node is reached again"));
+        Receive<ViewProtocol.NodeLost>(lost => Mark(FilesystemsOf(lost.Node), clock.Now, "its node is unreachable or has stopped"));
+        Receive<ViewProtocol.NodeReached>(back => Mark(FilesystemsOf(back.Node), null, "its node is reachable again"));
         Receive<ViewProtocol.PortsRefuse>(x => Mark(x.Filesystems, clock.Now, "its data port refuses connections"));
         Receive<InstanceProtocol.Published>(p =>
         {

@@ -76,7 +76,7 @@ public sealed class FieldReader
             var number = (int)(tag >> 3);
             var kind = (WireKind)(tag & 7);
             if (number == 0)
-                throw new InvalidDataException("field number 0");
+                throw new InvalidDataException("invalid field number 0");
             switch (kind)
             {
                 case WireKind.Varint:
@@ -104,7 +104,7 @@ public sealed class FieldReader
                     at += (int)length;
                     break;
                 default:
-                    throw new InvalidDataException($"wire kind {(int)kind}");
+                    throw new InvalidDataException($"unsupported wire type {(int)kind}");
             }
         }
         _found = found;
@@ -222,7 +222,7 @@ public sealed class FieldReader
             values[i] = Varint(span, ref at);
         return at == span.Length
             ? ImmutableCollectionsMarshal.AsImmutableArray(values)
-            : throw new InvalidDataException("a message ends within a number");
+            : throw new InvalidDataException("the message ends in the middle of a number");
     }
 
     public ImmutableArray<ReadOnlyMemory<byte>> ByteStrings(int field)
@@ -302,7 +302,7 @@ public sealed class FieldReader
     private static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> span, ref int at, int size)
     {
         if (span.Length - at < size)
-            throw new InvalidDataException("a message ends within a field");
+            throw new InvalidDataException("the message ends in the middle of a field");
         at += size;
         return span.Slice(at - size, size);
     }
@@ -317,12 +317,12 @@ public sealed class FieldReader
         for (var shift = 0; shift < 64; shift += 7)
         {
             if (at == span.Length)
-                throw new InvalidDataException("a message ends within a number");
+                throw new InvalidDataException("the message ends in the middle of a number");
             var b = span[at++];
             value |= (ulong)(b & 0x7f) << shift;
             if (b < 0x80)
                 return value;
         }
-        throw new InvalidDataException("a number has more than ten bytes");
+        throw new InvalidDataException("a varint is longer than 10 bytes");
     }
 }

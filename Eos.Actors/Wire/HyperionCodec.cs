@@ -42,7 +42,7 @@ internal sealed class HyperionCodec(IReadOnlyCollection<Type> known)
         }
         catch (Exception e) when (e is not SerializationException)
         {
-            throw new SerializationException($"a message of {bytes.Length} bytes can't be read: {e.Message}", e);
+            throw new SerializationException($"cannot deserialize a message of {bytes.Length} bytes: {e.Message}", e);
         }
     }
 

@@ -81,7 +81,7 @@ internal static class Notices
             .TrailingHeaders.Concat(answer.Headers)
             .FirstOrDefault(header => header.Key == "grpc-status");
         if (status.Value?.First() is var code and not "0")
-            throw new IOException($"the status of gRPC is {code ?? "missing"}");
+            throw new IOException($"the gRPC call failed: its status is {code ?? "missing"}");
         if (!IsSuccess(await answer.Content.ReadAsByteArrayAsync(cancel)))
             throw new IOException("the gRPC response does not report success");
     }
@@ -137,12 +137,12 @@ internal static class Notices
         while ((await lines.ReadLineAsync(cancel))?.TrimStart('\0') is { } line)
         {
             if (line == NoSubscribers)
-                throw new IOException($"no subscriber of the channel '{notice.Channel}' has received it");
+                throw new IOException($"no subscriber of the channel '{notice.Channel}' received the notification");
             if (line.StartsWith(success, StringComparison.Ordinal))
                 return;
             if (line.StartsWith(failure, StringComparison.Ordinal))
-                throw new IOException($"it has answered {line}");
+                throw new IOException($"the server replied with an error: {line}");
         }
-        throw new IOException("it has closed the connection without an answer");
+        throw new IOException("the server closed the connection without a response");
     }
 }

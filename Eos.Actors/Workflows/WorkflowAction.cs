@@ -18,27 +18,27 @@ internal abstract record WorkflowAction
             ["mail", var rest] => ParseMail(rest.Split(':', 2)),
             ["notify", var rest] => ParseNotice(rest.Split('|')),
             ["proto", ..] => new Tape(),
-            _ => throw Invalid("an action begins with bash:, mail:, notify: or proto"),
+            _ => throw Invalid("an action must start with bash:, mail:, notify: or proto"),
         };
 
     public static bool IsTape(string text) => text.Split(':', 2)[0] == "proto";
 
     private static Program ParseProgram(string[] parts) =>
         parts[0] is "" or "." or ".." || parts[0].Contains('/')
-            ? throw Invalid("a program is a name in the folder of workflow programs")
+            ? throw Invalid("the program must be the name of a file in the folder of workflow programs, without a path")
             : new Program(parts[0], Split(parts.ElementAtOrDefault(1) ?? ""));
 
     private static Mail ParseMail(string[] parts) =>
         System.Net.Mail.MailAddress.TryCreate(parts[0], out _)
             ? new Mail(parts[0], (parts.ElementAtOrDefault(1) ?? "").Trim())
-            : throw Invalid($"'{parts[0]}' is no mail address");
+            : throw Invalid($"'{parts[0]}' is not a valid mail address");
 
     private static Notice ParseNotice(string[] parts)
     {
         if (parts is not [var protocol, { Length: > 0 } place, var port, var channel, var timeout])
-            throw Invalid("a notice is PROTOCOL|URI|PORT|CHANNEL|MILLISECONDS");
+            throw Invalid("a notification must have the form PROTOCOL|URI|PORT|CHANNEL|MILLISECONDS");
         if (!Protocols.Contains(protocol))
-            throw Invalid($"'{protocol}' is none of {string.Join(", ", Protocols)}");
+            throw Invalid($"protocol '{protocol}' is not supported; use one of {string.Join(", ", Protocols)}");
         if (protocol == "http" && !place.Contains("://", StringComparison.Ordinal))
             place = $"http://{place}";
         if (
@@ -46,9 +46,9 @@ internal abstract record WorkflowAction
                 ? !Uri.TryCreate(place, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https")
                 : Uri.CheckHostName(place) == UriHostNameType.Unknown
         )
-            throw Invalid($"'{place}' is no {(protocol == "http" ? "URL" : "host")}");
+            throw Invalid($"'{place}' is not a valid {(protocol == "http" ? "URL" : "host")}");
         if (channel.Any(char.IsControl))
-            throw Invalid("a channel has printable characters only");
+            throw Invalid("the channel name must not contain control characters");
         return new Notice(protocol, place, Number(port, 0, ushort.MaxValue), channel)
         {
             Timeout = TimeSpan.FromMilliseconds(Number(timeout, 2000, 3_600_000)),
@@ -57,7 +57,7 @@ internal abstract record WorkflowAction
         static int Number(string text, int defaultValue, int max) =>
             text.Length == 0 ? defaultValue
             : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n > 0 && n <= max ? n
-            : throw Invalid($"'{text}' is no number of 1 to {max}");
+            : throw Invalid($"'{text}' is not a number from 1 to {max}");
     }
 
     /// <summary>Splits arguments at whitespace outside quotes. This runs before placeholders are substituted.</summary>

@@ -71,9 +71,9 @@ internal static class WorkflowNames
         if (parts is [_, _, "retry", "max" or "delay"])
             return uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
                 ? null
-                : new Refusal(Errno.Invalid, $"{key}: '{value}' is no number");
+                : new Refusal(Errno.Invalid, $"{key}: '{value}' is not a number");
         if (parts is not [var name, var workflow] || !IsName(name.Replace(Sync, "")) || !IsName(workflow))
-            return new Refusal(Errno.Invalid, $"'{key}' is not {Prefix}EVENT.WORKFLOW");
+            return new Refusal(Errno.Invalid, $"'{key}' does not have the form {Prefix}EVENT.WORKFLOW");
         try
         {
             WorkflowAction.Parse(value);

@@ -36,7 +36,7 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
             ? null
             : new Refusal(
                 Enum.IsDefined((Errno)Code) ? (Errno)Code : Errno.InputOutput,
-                $"the workflow for {name} has failed with {Code}: {PlainText.OneLine(Text.Trim())}"
+                $"the workflow for {name} failed with code {Code}: {PlainText.OneLine(Text.Trim())}"
             );
 
     public static WorkflowOutcome Failed(Errno why, string text) => new((int)why, text);

@@ -55,8 +55,8 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         catch (OperationCanceledException)
         {
             return cancel.IsCancellationRequested
-                ? WorkflowOutcome.Failed(Errno.Interrupted, "it was interrupted")
-                : WorkflowOutcome.Failed(Errno.TimedOut, $"it has not ended within {timeout.TotalSeconds} s");
+                ? WorkflowOutcome.Failed(Errno.Interrupted, "the action was interrupted")
+                : WorkflowOutcome.Failed(Errno.TimedOut, $"the action timed out after {timeout.TotalSeconds} s");
         }
         catch (EosException wrong)
         {

@@ -29,6 +29,6 @@ internal sealed record WorkflowSettings(
         ArgumentOutOfRangeException.ThrowIfLessThan(settings.MaxConcurrent, 1, "max-concurrent");
         return Uri.TryCreate($"smtp://{settings.MailServer}", UriKind.Absolute, out _)
             ? settings
-            : throw new ArgumentException($"mail-server: '{settings.MailServer}' is no host with a port");
+            : throw new ArgumentException($"mail-server: '{settings.MailServer}' is not a valid HOST or HOST:PORT");
     }
 }

@@ -98,10 +98,10 @@ public sealed class GrowBench : IBenchmark
         int.TryParse(text, NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out var files)
         && files is >= GrowLayout.FilesPerStage and <= GrowLayout.MaxFiles
             ? files - (files % GrowLayout.FilesPerStage)
-            : throw new EosException(Errno.Invalid, $"'{text}': 10^5 to 10^9 files can be made");
+            : throw new EosException(Errno.Invalid, $"'{text}': the number of files must be from 10^5 to 10^9");
 
     private static string[] ParseSteps(string text) =>
         text.Split(',') is var names && names.All(Steps.ContainsKey)
             ? names
-            : throw new EosException(Errno.Invalid, $"'{text}': the steps are {string.Join(", ", Steps.Keys)}");
+            : throw new EosException(Errno.Invalid, $"'{text}': unknown step; the steps are {string.Join(", ", Steps.Keys)}");
 }

@@ -20,7 +20,7 @@ internal sealed class GrowMaintenance(GrowNode node)
         {
             var sample = CheckSample.Choose(percent: 1, (uint)Guid.NewGuid().GetHashCode());
             var done = await node.Client.ResumeNamespaceCheckAsync($"{sample}@", _ => { });
-            files = done.Faults == 0 ? done.Files : throw new InvalidOperationException($"the check says {done}");
+            files = done.Faults == 0 ? done.Files : throw new InvalidOperationException($"the namespace check found faults: {done}");
         });
         Console.WriteLine($"    {files:N0} files checked, no differences");
     }
@@ -85,7 +85,7 @@ internal sealed class GrowMaintenance(GrowNode node)
     {
         var reply = await node.RedisAsync(command);
         if (reply is not ["OK" or "state-machine: OK"])
-            throw new InvalidOperationException($"{command} has failed: {string.Join(' ', reply)}");
+            throw new InvalidOperationException($"{command} failed: {string.Join(' ', reply)}");
     }
 
     private static string ValueOf(AdminRecord record, string key) =>

@@ -79,6 +79,6 @@ internal sealed class GrowStage
         where T : class
     {
         var answer = _system.Apply(entry, new Moment(_store.Mark.Applied, _store.Mark.LogTime));
-        return answer as T ?? throw new InvalidOperationException($"{entry.GetType().Name} has failed: {answer}");
+        return answer as T ?? throw new InvalidOperationException($"{entry.GetType().Name} failed: {answer}");
     }
 }

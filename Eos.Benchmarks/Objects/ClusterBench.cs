@@ -23,7 +23,7 @@ public sealed class ClusterBench : IBenchmark
 
     public string Name => "cluster";
 
-    public string Purpose => "three nodes by S3, beside three of MinIO and of Garage: [seconds a round, default 2]";
+    public string Purpose => "three nodes over S3, compared with three of MinIO and of Garage: [seconds per round, default 2]";
 
     public async Task Run(string[] args)
     {

@@ -13,7 +13,7 @@ public sealed class FreshBench : IBenchmark
     public string Name => "fresh";
 
     public string Purpose =>
-        "objects of 4 KiB on a node that has served for 10 s, beside MinIO: [seconds a round, default 2]";
+        "4 KiB objects on a node that has served for 10 s, compared with MinIO: [seconds per round, default 2]";
 
     public async Task Run(string[] args)
     {

@@ -13,7 +13,7 @@ internal static class GarageNodes
     {
         if (!ServerProcess.Exists("garage"))
         {
-            Console.Error.WriteLine("Garage is left out: needs garage (conda-forge package garage)");
+            Console.Error.WriteLine("skipping Garage: garage is not installed (conda-forge package garage)");
             return null;
         }
 

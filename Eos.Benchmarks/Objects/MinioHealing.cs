@@ -58,7 +58,7 @@ internal sealed class MinioHealing(string folder, MinioNodes nodes) : IAsyncDisp
             async () =>
                 await TryPutAsync("/heal/first")
                 && Enumerable.Range(0, 2 * Nodes).All(i => Directory.Exists($"{DriveOf(i)}/heal/first")),
-            "all drives of MinIO"
+            "all MinIO drives"
         );
         for (var i = 0; i < count; i++)
             await _client.PutAsync($"/heal/f{i}", bytes);

@@ -11,7 +11,7 @@ internal sealed record MinioNodes(int Port, ServerProcess[] Processes) : IAsyncD
     {
         if (!ServerProcess.Exists("minio"))
         {
-            Console.Error.WriteLine("MinIO is left out: needs minio (conda-forge package minio-server)");
+            Console.Error.WriteLine("skipping MinIO: minio is not installed (conda-forge package minio-server)");
             return null;
         }
 

@@ -15,7 +15,7 @@ public sealed class S3Bench : IBenchmark
     public string Name => "s3";
 
     public string Purpose =>
-        "large objects, copies and listings by S3, beside MinIO: [MiB, default 512] [keys, default 100000]";
+        "large objects, copies and listings over S3, compared with MinIO: [MiB, default 512] [keys, default 100000]";
 
     public async Task Run(string[] args)
     {
@@ -47,16 +47,16 @@ public sealed class S3Bench : IBenchmark
         await LineAsync(servers, $"copy of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.CopyAsync("/bench/large", "/bench/copy")
         );
-        await LineAsync(servers, $"new metadata for {mebibytes} MiB, a second", Repeats, s3 =>
+        await LineAsync(servers, $"metadata update of {mebibytes} MiB, requests/s", Repeats, s3 =>
             RepeatAsync(() => s3.CopyAsync("/bench/large", "/bench/large"))
         );
 
         await FillAsync(servers, "folders", Folders, i => $"{i:d4}/key");
         await FillAsync(servers, "listed", keys, i => $"{i / 1000:d3}/{i:d8}");
-        await LineAsync(servers, $"listing of {keys} keys, a second", keys, s3 =>
+        await LineAsync(servers, $"listing of {keys} keys, keys/s", keys, s3 =>
             ListAsync(s3, "listed", keys, hasDelimiter: false)
         );
-        await LineAsync(servers, $"listing of {Folders} folders, a second", Folders * Repeats, s3 =>
+        await LineAsync(servers, $"listing of {Folders} folders, rows/s", Folders * Repeats, s3 =>
             RepeatAsync(() => ListAsync(s3, "folders", Folders, hasDelimiter: false))
         );
         await LineAsync(servers, "the same with a delimiter", Folders * Repeats, s3 =>
@@ -76,7 +76,7 @@ public sealed class S3Bench : IBenchmark
     private static async Task ListAsync(S3Client s3, string bucket, int rows, bool hasDelimiter)
     {
         if (await s3.ListAsync(bucket, hasDelimiter) is var listed && listed != rows)
-            throw new InvalidOperationException($"{listed} of {rows} rows were listed");
+            throw new InvalidOperationException($"the listing returned {listed} rows instead of {rows}");
     }
 
     private static async Task RepeatAsync(Func<Task> request)

@@ -87,7 +87,7 @@ internal sealed class S3Client(int port) : IDisposable
         await using var body = await answer.Content.ReadAsStreamAsync();
         await body.CopyToAsync(Stream.Null, 1 << 20);
         if (answer.Content.Headers.ContentLength != size)
-            throw new InvalidOperationException($"{path} has {answer.Content.Headers.ContentLength} bytes");
+            throw new InvalidOperationException($"{path} has {answer.Content.Headers.ContentLength} bytes instead of {size}");
     }
 
     /// <summary>Copies an object and replaces its metadata, so the target may be the source itself.</summary>

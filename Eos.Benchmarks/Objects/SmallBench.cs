@@ -13,8 +13,7 @@ public sealed class SmallBench : IBenchmark
     public string Name => "small";
 
     public string Purpose =>
-        "objects of 4 KiB by HTTP and S3, beside MinIO and SeaweedFS: [seconds a round, default 2] "
-        + "[Eos.Host.dll of another build, to compare with that instead]";
+        "4 KiB objects over HTTP and S3, compared with MinIO and SeaweedFS: [seconds per round, default 2] [Eos.Host.dll of another build to compare with instead]";
 
     public async Task Run(string[] args)
     {
@@ -60,7 +59,7 @@ public sealed class SmallBench : IBenchmark
     /// <param name="prefix">The prefix of the object names.</param>
     private static void Compare(string title, (string Name, HttpTarget Target)[] systems, TimeSpan time, string prefix)
     {
-        Console.WriteLine($"{title}: objects a second");
+        Console.WriteLine($"{title}: objects per second");
         var stored = new Dictionary<HttpTarget, int>();
         foreach (var (name, target) in systems)
         {

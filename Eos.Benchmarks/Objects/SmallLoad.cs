@@ -124,13 +124,13 @@ internal static class SmallLoad
             _socket.Send(_buffer.AsSpan(0, WriteHead("GET", path)));
             var (length, filled) = ReceiveHead($"GET {path}");
             if (length != _target.Size)
-                throw new IOException($"{path} has {length} bytes");
+                throw new IOException($"{path} has {length} bytes instead of {_target.Size}");
             for (var at = 0; at < length; at += _block.Length, filled = 0)
             {
                 Fill(filled, _block.Length);
                 Stamp(number, at, BinaryPrimitives.ReadInt64LittleEndian(_buffer));
                 if (!_buffer.AsSpan().StartsWith(_block))
-                    throw new IOException($"{path} has other bytes");
+                    throw new IOException($"the contents of {path} differ from what was uploaded");
             }
         }
 
@@ -178,6 +178,6 @@ internal static class SmallLoad
         }
 
         private int Receive(Range into) =>
-            _socket.Receive(_buffer.AsSpan(into)) is > 0 and var read ? read : throw new IOException("it has closed");
+            _socket.Receive(_buffer.AsSpan(into)) is > 0 and var read ? read : throw new IOException("the server closed the connection");
     }
 }

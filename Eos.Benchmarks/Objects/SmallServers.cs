@@ -75,7 +75,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
     {
         if (!ServerProcess.Exists("weed"))
         {
-            Console.Error.WriteLine("SeaweedFS is left out: needs weed (conda-forge package seaweedfs)");
+            Console.Error.WriteLine("skipping SeaweedFS: weed is not installed (conda-forge package seaweedfs)");
             return null;
         }
         if (await RedisServer.StartAsync(folder) is not { } redis)

@@ -24,7 +24,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         var intoDirectory =
             target.Kind != PlaceKind.Stream && (await IsDirectoryAsync(target, cancel) || target.InTheLarge);
         if (sources.Count > 1 && !intoDirectory && target.Kind != PlaceKind.Stream)
-            throw new EosException(Errno.NotADirectory, $"several sources need a directory as target: {target}");
+            throw new EosException(Errno.NotADirectory, $"the target must be a directory when there are several sources: {target}");
         if (target.InTheLarge && recursive)
             _directories.Add(target.Below(""));
         if (target.Kind == PlaceKind.Local && sources.FirstOrDefault(s => s.Kind == PlaceKind.Local) is { } local)
@@ -53,7 +53,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     private Task Stream(Place source, Place target, bool intoDirectory)
     {
         if (intoDirectory)
-            throw new EosException(Errno.IsADirectory, $"standard input needs a file name: {target}");
+            throw new EosException(Errno.IsADirectory, $"copying from standard input requires a target file name, but {target} is a directory");
         _files.Add(new(source, target, null, null, null));
         return Task.CompletedTask;
     }
@@ -94,7 +94,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         else if (kind != LocalKind.Directory)
             throw NotCopied(entry.FullName, kind);
         else if (entry.LinkTarget is not null)
-            throw new EosException(Errno.IsADirectory, $"{entry.FullName}: a link to a directory is not followed");
+            throw new EosException(Errno.IsADirectory, $"{entry.FullName}: symbolic links to directories are not followed");
         else
             Walk(new DirectoryInfo(entry.FullName), to, level);
     }
@@ -132,7 +132,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     }
 
     private static EosException NotCopied(string path, LocalKind kind) =>
-        new(Errno.NotSupported, $"{path}: is {kind.Text()} and not copied");
+        new(Errno.NotSupported, $"{path}: skipped because it is {kind.Text()}");
 
     private async Task RemoteAsync(Place source, Place target, bool intoDirectory, CancellationToken cancel)
     {
@@ -209,7 +209,7 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         if (!recursive)
             throw new EosException(Errno.IsADirectory, $"{source} is a directory (use -r)");
         if (target.Kind == PlaceKind.Stream)
-            throw new EosException(Errno.IsADirectory, $"{source} is a directory and cannot go to standard output");
+            throw new EosException(Errno.IsADirectory, $"{source} is a directory and cannot be written to standard output");
         return intoDirectory && !source.InTheLarge ? target.Below(source.Name) : target.Below("");
     }
 

@@ -69,8 +69,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         var started = TimeProvider.System.GetTimestamp();
         if (Traces)
             Trace(
-                $"{file.From} => {file.To} begins, "
-                    + $"{file.Size?.ToString(CultureInfo.InvariantCulture) ?? "unknown"} bytes"
+                $"{file.From} => {file.To} started, {file.Size?.ToString(CultureInfo.InvariantCulture) ?? "unknown"} bytes"
             );
         try
         {
@@ -78,8 +77,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
             tally.Finished();
             if (Traces)
                 Trace(
-                    $"{file.From} => {file.To} is done, {copied.Size} bytes, checksum {copied.Checksum.Hex}, "
-                        + $"{TimeProvider.System.GetElapsedTime(started).TotalMilliseconds:0} ms"
+                    $"{file.From} => {file.To} finished, {copied.Size} bytes, checksum {copied.Checksum.Hex}, {TimeProvider.System.GetElapsedTime(started).TotalMilliseconds:0} ms"
                 );
             if (printsChecksum)
                 Print($"path={file.To} size={copied.Size} checksum={copied.Checksum.Hex}");

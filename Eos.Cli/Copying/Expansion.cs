@@ -37,7 +37,7 @@ internal static class Expansion
     {
         var parent = RemotePath.Parent(path);
         if (await IsPatternAsync(client, parent, cancel))
-            throw new EosException(Errno.Invalid, $"wildcards are possible in the last part of a path only: {path}");
+            throw new EosException(Errno.Invalid, $"wildcards are allowed only in the last component of a path: {path}");
         var pattern = RemotePath.Name(path);
         await foreach (var entry in client.ListAsync(parent, detailed, cancel))
             if (Glob.Fits(pattern, entry.Name))
@@ -57,6 +57,6 @@ internal static class Expansion
         var paths = new List<string>();
         await foreach (var entry in EntriesAsync(client, path, detailed: false, cancel))
             paths.Add(RemotePath.Join(RemotePath.Parent(path), entry.Name));
-        return paths.Count > 0 ? paths : throw new EosException(Errno.NoEntry, $"nothing fits {path}");
+        return paths.Count > 0 ? paths : throw new EosException(Errno.NoEntry, $"no match for {path}");
     }
 }

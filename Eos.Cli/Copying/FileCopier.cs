@@ -93,7 +93,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
     {
         var path = copy.From.Path;
         if (copy.Size is not null && LocalKinds.Detect(path) is not LocalKind.File and var other)
-            throw new EosException(Errno.TryAgain, $"{path}: has become {other.Text()}");
+            throw new EosException(Errno.TryAgain, $"{path}: is now {other.Text()} instead of a regular file");
         await using var file = await LocalAsync(path, () =>
             new FileStream(
                 path,
@@ -167,8 +167,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         if (stored.Size != (ulong)summing.Count || (stored.Checksum.Type == sent.Type && stored.Checksum != sent))
             throw new EosException(
                 Errno.InputOutput,
-                $"{copy.To}: sent {summing.Count} bytes with {sent.Hex}, stored {stored.Size} with "
-                    + $"{stored.Checksum.Hex}"
+                $"{copy.To}: verification failed: sent {summing.Count} bytes with checksum {sent.Hex}, stored {stored.Size} with {stored.Checksum.Hex}"
             );
         return new(summing.Count, stored.Checksum);
     }
@@ -268,7 +267,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         throw now.Checksum == copy.Expected
             ? new EosException(
                 Errno.InputOutput,
-                $"{copy.From}: read bytes with {read.Hex}, the namespace says {copy.Expected.Hex}"
+                $"{copy.From}: checksum mismatch: read {read.Hex}, expected {copy.Expected.Hex}"
             )
             : new EosException(Errno.TryAgain, $"{copy.From} was replaced while it was read");
     }

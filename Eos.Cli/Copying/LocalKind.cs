@@ -46,7 +46,7 @@ internal static partial class LocalKinds
     public static EosException? WhyNameless(DirectoryInfo folder, FileSystemInfo entry)
     {
         if (entry.FullName.Length == 0)
-            return new EosException(Errno.NameTooLong, $"{folder.FullName}: the paths of what is in it are too long");
+            return new EosException(Errno.NameTooLong, $"{folder.FullName}: the paths of the entries in this directory are too long");
 
         // The runtime replaces invalid UTF-8 with U+FFFD.
         var isGuess = entry.Name.Contains('\uFFFD') && !Path.Exists(entry.FullName) && entry.LinkTarget is null;

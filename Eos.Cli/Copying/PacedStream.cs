@@ -39,10 +39,10 @@ internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("a paced stream is read asynchronously");
+        throw new NotSupportedException("a rate-limited stream supports only asynchronous reads");
 
     public override void Write(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("a paced stream is written asynchronously");
+        throw new NotSupportedException("a rate-limited stream supports only asynchronous writes");
 
     public override void Flush() => inner.Flush();
 

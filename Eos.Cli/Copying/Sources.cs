@@ -47,6 +47,6 @@ internal static class Sources
                 .Select(e => place with { Path = Path.Combine(folder, e.Name) })
                 .ToList()
             : [];
-        return found.Count > 0 ? found : throw new EosException(Errno.NoEntry, $"nothing fits {place}");
+        return found.Count > 0 ? found : throw new EosException(Errno.NoEntry, $"no match for {place}");
     }
 }

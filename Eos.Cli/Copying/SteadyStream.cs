@@ -50,7 +50,7 @@ internal sealed class SteadyStream : Stream
             return 0;
         var read = await _file.ReadAsync(buffer[..wanted], cancellationToken);
         if (read == 0)
-            throw new EosException(Errno.TryAgain, $"{_file.Name} became shorter while it was read");
+            throw new EosException(Errno.TryAgain, $"{_file.Name} was truncated while it was being read");
         _read += read;
         if (_read == length)
             BeforeEnd?.Invoke();
@@ -58,7 +58,7 @@ internal sealed class SteadyStream : Stream
     }
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("read asynchronously");
+        throw new NotSupportedException("this stream supports only asynchronous reads");
 
     public override void Flush() => throw new NotSupportedException();
 

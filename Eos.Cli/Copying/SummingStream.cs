@@ -26,7 +26,7 @@ internal sealed class SummingStream(Stream inner, ChecksumType type) : Stream
         set
         {
             if (value != 0)
-                throw new NotSupportedException("a passing stream can be set back to its beginning only");
+                throw new NotSupportedException("a checksumming stream can be rewound only to the start");
             inner.Position = _begin;
             _sum.Dispose();
             _sum = ChecksumStream.Create(type);
@@ -74,7 +74,7 @@ internal sealed class SummingStream(Stream inner, ChecksumType type) : Stream
     public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
 
     public override long Seek(long offset, SeekOrigin origin) =>
-        throw new NotSupportedException("a passing stream cannot be set back");
+        throw new NotSupportedException("a checksumming stream does not support seeking");
 
     public override void SetLength(long value) => inner.SetLength(_begin + value);
 

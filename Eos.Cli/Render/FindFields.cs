@@ -113,7 +113,7 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
             "treecontainers" => Number(row.Tree.Directories),
             _ when IsAttribute(key) => AttributesOf(row).GetValueOrDefault(key[AttributePrefix.Length..], ""),
             EntityTag => "",
-            _ => throw new EosException(Errno.Invalid, $"find prints no '{key}'"),
+            _ => throw new EosException(Errno.Invalid, $"find: unknown output field '{key}'"),
         };
         yield return (key == "fs" ? "fsid" : key, value);
     }

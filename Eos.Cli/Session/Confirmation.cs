@@ -13,7 +13,7 @@ internal static class Confirmation
     public static void Ask(Session session, string what, string question, string text, string option)
     {
         if (!session.Terminal.InputIsTerminal || session.Options.Batch)
-            throw new EosException(Errno.Invalid, $"{what} needs {option} where nobody can be asked");
+            throw new EosException(Errno.Invalid, $"{what} requires {option} in non-interactive mode");
         session.Out.Write(question);
         session.Out.Flush();
         if (Console.ReadLine()?.Trim() != text)

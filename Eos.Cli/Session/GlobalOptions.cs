@@ -103,7 +103,7 @@ internal sealed record GlobalOptions
                 throw new EosException(Errno.Invalid, $"'{part}' is not host:port");
             found.Add($"{host}:{port}");
         }
-        return found.Count > 0 ? found : throw new EosException(Errno.Invalid, "no MGM is given");
+        return found.Count > 0 ? found : throw new EosException(Errno.Invalid, "no MGM address was specified");
     }
 
     /// <summary>Parses <c>https://host,https://host:port</c>. The list is empty without HTTP(S) URLs.</summary>
@@ -134,7 +134,7 @@ internal sealed record GlobalOptions
             out var seconds
         ) && seconds is > 0 and < 1e7
             ? TimeSpan.FromSeconds(seconds)
-            : throw new EosException(Errno.Invalid, $"'{text}' is not a number of seconds above 0");
+            : throw new EosException(Errno.Invalid, $"invalid timeout '{text}': expected a positive number of seconds");
 
     /// <summary>Builds the identity and role. A key holder is root; on a socket, the kernel sets the user.</summary>
     public static Claim ClaimOf(string? user, string? group, string app, Names names) =>

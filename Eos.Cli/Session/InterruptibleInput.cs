@@ -14,7 +14,7 @@ internal sealed class InterruptibleInput(Stream inner) : Stream
     public override long Position
     {
         get => throw new NotSupportedException("standard input has no position");
-        set => throw new NotSupportedException("standard input cannot be set back");
+        set => throw new NotSupportedException("standard input does not support seeking");
     }
 
     public override async ValueTask<int> ReadAsync(
@@ -30,11 +30,11 @@ internal sealed class InterruptibleInput(Stream inner) : Stream
     public override void Flush() { }
 
     public override long Seek(long offset, SeekOrigin origin) =>
-        throw new NotSupportedException("standard input cannot be set back");
+        throw new NotSupportedException("standard input does not support seeking");
 
     public override void SetLength(long value) =>
-        throw new NotSupportedException("standard input has no length to set");
+        throw new NotSupportedException("standard input does not support setting the length");
 
     public override void Write(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("standard input is not written");
+        throw new NotSupportedException("standard input is not writable");
 }

@@ -24,7 +24,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
     [SuppressMessage(
         "Security",
         "CA5359",
-        Justification = "Nothing is sent, and the fingerprint authenticates the answer."
+        Justification = "No secret is sent, and the fingerprint authenticates the response."
     )]
     public static async Task<string> FetchAuthorityAsync(Uri node, string fingerprint, CancellationToken cancel)
     {
@@ -48,7 +48,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
         }
         throw new EosException(
             Errno.AccessDenied,
-            $"the certificate authority of {node.Authority} does not have the fingerprint in the link"
+            $"the certificate authority of {node.Authority} does not match the fingerprint in the link"
         );
     }
 
@@ -64,7 +64,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
         {
             throw new EosException(
                 Errno.NotSupported,
-                $"{node.Authority} is not the HTTP port of an Eos node with users"
+                $"{node.Authority} is not the HTTP port of an Eos node that supports user logins"
             );
         }
     }
@@ -88,21 +88,21 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
             throw response.Headers.TryGetValues(Fst.FstProtocol.ErrnoHeader, out var errno)
             && int.TryParse(errno.First(), CultureInfo.InvariantCulture, out var why)
                 ? new EosException((Errno)why, text.Split(" (errc=")[0].Replace("error: ", "").Trim())
-                : new EosException(Errno.InputOutput, $"{url} answers with HTTP {(int)response.StatusCode}");
+                : new EosException(Errno.InputOutput, $"{url} returned HTTP {(int)response.StatusCode}");
         }
         catch (HttpRequestException failure)
         {
             throw failure.InnerException is AuthenticationException untrusted
                 ? new EosException(
                     Errno.AccessDenied,
-                    $"TLS with {url.Authority} has failed; if your link has a ca= part, use all of it: "
+                    $"the TLS handshake with {url.Authority} failed; if your link has a ca= part, use the complete link: "
                         + untrusted.Message
                 )
                 : new EosException(Errno.NoNetwork, $"{url.Authority}: {failure.GetBaseException().Message}");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw new EosException(Errno.TimedOut, $"{url.Authority} does not answer");
+            throw new EosException(Errno.TimedOut, $"{url.Authority} does not respond");
         }
     }
 }

@@ -20,7 +20,7 @@ internal static partial class Posix
         args.Any(w => w.Contains('\uFFFD'))
         && File.Exists(CommandLineFile)
         && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile))
-            ? new EosException(Errno.Invalid, "a word of the command is not valid UTF-8")
+            ? new EosException(Errno.Invalid, "a command-line argument is not valid UTF-8")
             : null;
 
     [LibraryImport("libc", EntryPoint = "getegid")]

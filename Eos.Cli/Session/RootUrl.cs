@@ -48,8 +48,7 @@ internal static class RootUrl
             if (!await IsAmongAsync(address, nodes, cancel))
                 throw new EosException(
                     Errno.CrossDevice,
-                    $"'{address}' is no address of the instance that this command is connected to: connect to the "
-                        + "other with --mgm, use xrdcp, or name the path without an address"
+                    $"'{address}' is not an address of the connected instance; connect to the other instance with --mgm, use xrdcp, or give the path without an address"
                 );
         }
     }

@@ -96,5 +96,5 @@ internal sealed record SavedLogin(string Login, IReadOnlyList<Uri> Nodes, string
     }
 
     private static EosException Damaged() =>
-        new(Errno.Invalid, $"{LoginFile} is damaged: delete it, and run 'eos login'");
+        new(Errno.Invalid, $"{LoginFile} is corrupt; delete it and run 'eos login'");
 }

@@ -43,7 +43,7 @@ internal sealed class Terminal(
     public void RequireLocalFiles()
     {
         if (IsForProgram)
-            throw new EosException(Errno.NotSupported, "a node uses no files of its machine for its callers");
+            throw new EosException(Errno.NotSupported, "local files are not available to a command that runs on the server");
     }
 
     /// <summary>Writes an error as exactly one line, even if the text contains line breaks.</summary>

@@ -104,7 +104,7 @@ internal sealed class CommandLine
             if (inShell)
                 await _globals.RequireSameInstanceAsync(parsed, _session, cancel);
             if (inShell && parsed.CommandResult.Command == _root && parsed.Action is not HelpAction)
-                throw new EosException(Errno.Invalid, "no command");
+                throw new EosException(Errno.Invalid, "no command was specified");
             WarnOfIneffectiveOptions(parsed, inShell);
             return await parsed.InvokeAsync(
                 new InvocationConfiguration

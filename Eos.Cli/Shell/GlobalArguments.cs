@@ -165,7 +165,7 @@ internal sealed class GlobalArguments
     public async Task RequireSameInstanceAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
         if (parsed.GetValue(_socket) is { } socket && !session.Options.Sockets.Contains(socket))
-            throw new EosException(Errno.CrossDevice, "a shell keeps its connection: give --socket at its start");
+            throw new EosException(Errno.CrossDevice, "a shell cannot change its connection; specify --socket when you start the shell");
         if (parsed.GetValue(_mgm) is { } mgm)
             await RootUrl.RequireOwnAddressesAsync(session, GlobalOptions.ParseEndpoints(mgm), cancel);
     }

@@ -37,17 +37,17 @@ internal static class LineProblem
         if (parsed.UnmatchedTokens.FirstOrDefault() is { } arg)
             return OfArgument(arg, result, verb);
         if (result.Command.Action is null)
-            return $"{verb} needs one of {Below(result.Command)}";
+            return $"{verb} requires a subcommand: {Below(result.Command)}";
         return $"usage: {CommandReference.Usage(result.Command, verb)}";
     }
 
     private static string OfArgument(string arg, CommandResult result, string verb)
     {
         if (result.Parent is null)
-            return $"there is no command '{arg}'; 'eos help' lists them";
+            return $"unknown command '{arg}'; run 'eos help' for a list of commands";
         return result.Command.Subcommands.Count > 0 && result.Command.Action is null
-            ? $"{verb} has no command '{arg}': there are {Below(result.Command)}"
-            : $"{verb}: '{arg}' is one word too many; usage: {CommandReference.Usage(result.Command, verb)}";
+            ? $"{verb} has no command '{arg}'; use one of {Below(result.Command)}"
+            : $"{verb}: unexpected argument '{arg}'; usage: {CommandReference.Usage(result.Command, verb)}";
     }
 
     private static string? OfSymbol(SymbolResult? symbol, string verb) =>
@@ -57,10 +57,10 @@ internal static class LineProblem
             OptionResult option when option.Tokens.Count < option.Option.Arity.MinimumNumberOfValues =>
                 $"{verb}: {NameOf(option)} needs <{option.Option.HelpName ?? "value"}>",
             OptionResult option =>
-                $"{verb}: '{string.Join(' ', option.Tokens.Select(t => t.Value))}' is no value for {NameOf(option)}",
+                $"{verb}: invalid value '{string.Join(' ', option.Tokens.Select(t => t.Value))}' for {NameOf(option)}",
             ArgumentResult { Tokens.Count: > 0 } argument
                 when argument.Tokens.Count >= argument.Argument.Arity.MinimumNumberOfValues =>
-                $"{verb}: '{string.Join(' ', argument.Tokens.Select(t => t.Value))}' is no {argument.Argument.Name}",
+                $"{verb}: invalid {argument.Argument.Name} '{string.Join(' ', argument.Tokens.Select(t => t.Value))}'",
             _ => null,
         };
 

@@ -10,20 +10,20 @@ internal static class NotThereYet
     private static readonly Dictionary<string, string> Commands = new(StringComparer.Ordinal)
     {
         ["archive"] = "",
-        ["daemon"] = "'eos server' runs a node",
-        ["devices"] = "'fs ls' and 'fs status' say how filesystems are",
-        ["fuse"] = "'eos mount' and 'eos umount' begin and end a mount",
-        ["fusex conf"] = "leases need no settings",
-        ["monit"] = "each node serves /metrics in the format of Prometheus",
-        ["rclone"] = "'cp -r' copies trees",
+        ["daemon"] = "use 'eos server' to run a node",
+        ["devices"] = "use 'fs ls' or 'fs status' to show the state of filesystems",
+        ["fuse"] = "use 'eos mount' and 'eos umount'",
+        ["fusex conf"] = "leases need no configuration",
+        ["monit"] = "each node serves /metrics in Prometheus format",
+        ["rclone"] = "use 'cp -r' to copy directory trees",
         ["register"] = "",
         ["report"] = "",
-        ["sched"] = "'space config NAME space.scheduler.type=…' chooses the strategy",
-        ["scitoken"] = "'token' issues tokens of this instance",
+        ["sched"] = "use 'space config NAME space.scheduler.type=…' to select the strategy",
+        ["scitoken"] = "use 'token' to issue tokens for this instance",
         ["squash"] = "",
-        ["status"] = "'health' says how the instance is",
-        ["transfer"] = "'cp' copies files",
-        ["tui"] = "'console' shows the instance in a browser, and 'top' its users",
+        ["status"] = "use 'health' to show the state of the instance",
+        ["transfer"] = "use 'cp' to copy files",
+        ["tui"] = "use 'console' to view the instance in a browser, or 'top' to list its active users",
     };
 
     /// <summary>Returns ENOTSUP if the arguments name an unimplemented command, otherwise null.</summary>
@@ -36,7 +36,7 @@ internal static class NotThereYet
             if (Commands.TryGetValue(name, out var instead))
                 return new Refusal(
                     Errno.NotSupported,
-                    $"'{name}' of EOS is not there yet{(instead.Length > 0 ? $": {instead}" : "")}"
+                    $"the EOS command '{name}' is not implemented{(instead.Length > 0 ? $": {instead}" : "")}"
                 );
         return null;
     }

@@ -32,7 +32,7 @@ internal static class PathToken
                 token =
                     token is null || token == found
                         ? found
-                        : throw new EosException(Errno.Invalid, "one command takes one token");
+                        : throw new EosException(Errno.Invalid, "a command accepts only one token");
                 return path;
             })
             .ToList();
@@ -47,7 +47,7 @@ internal static class PathToken
         if (Whole(arg) is { } whole)
             return (
                 SignedToken.Peek(whole)?.Paths.FirstOrDefault()
-                    ?? throw new EosException(Errno.Invalid, "the token that stands for a path can't be decoded"),
+                    ?? throw new EosException(Errno.Invalid, "the token that is used as a path cannot be decoded"),
                 whole
             );
         for (

@@ -73,7 +73,7 @@ internal static class ShellBuiltins
                 };
                 var entry = await session.Client.StatAsync(target, cancel);
                 if (entry.Kind != EntryKind.Directory)
-                    throw new EosException(Errno.NotADirectory, $"{target} is no directory");
+                    throw new EosException(Errno.NotADirectory, $"{target} is not a directory");
                 session.PreviousDirectory = session.Directory;
                 session.Directory = target;
                 WorkingDirectory.Save(WorkingDirectory.File, target);
@@ -154,7 +154,7 @@ internal static class ShellBuiltins
                 if (_depth == DeepestScript)
                     throw new EosException(
                         Errno.Loop,
-                        $"{path}: more than {DeepestScript} files of commands call each other"
+                        $"{path}: scripts are nested more than {DeepestScript} levels deep"
                     );
                 _depth++;
                 try

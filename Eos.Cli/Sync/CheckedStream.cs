@@ -47,7 +47,7 @@ internal sealed class CheckedStream(
             return 0;
         var count = await read(_position, wanted, cancellationToken);
         if (count == 0)
-            throw new EosException(Errno.TryAgain, $"{path}: ends after {_position} of {length} bytes");
+            throw new EosException(Errno.TryAgain, $"{path}: unexpected end of file after {_position} of {length} bytes");
         if (Expected != Checksum.None)
             (_sum ??= ChecksumStream.Create(Expected.Type)).Append(wanted.Span[..count]);
         if ((_position += count) < length)
@@ -55,11 +55,11 @@ internal sealed class CheckedStream(
         await BeforeEnd();
         return _sum is null || _sum.FinishValue() == Expected
             ? count
-            : throw new EosException(Errno.InputOutput, $"{path}: does not have the checksum that its server says");
+            : throw new EosException(Errno.InputOutput, $"{path}: the data does not match the checksum that the server reported");
     }
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("read asynchronously");
+        throw new NotSupportedException("this stream supports only asynchronous reads");
 
     public override void Flush() => throw new NotSupportedException();
 

@@ -89,10 +89,10 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         )
             return null;
         if (self.HasOtherReaders && (allowed != readers || entry.Attributes.ContainsKey(PosixAcl.AccessKey)))
-            return $"the ACL of {path} lets others read it";
+            return $"the ACL of {path} would let other users read it";
         var ignoresMode = isDirectory || !FileImport.NeedsOwnMode(entry.Mode, entry.Attributes);
         return !self.HasPosixRules && ignoresMode && (self.Mode & readers & ~allowed) > 0
-            ? $"the mode of {path} lets others read it"
+            ? $"the mode of {path} would let other users read it"
             : null;
     }
 
@@ -100,7 +100,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     {
         var at = PathOf(file.Name);
         if (!EntryRoles.OfName(file.Name).IsListed()) // An upload would accept some reserved names and hide the file.
-            throw new EosException(Errno.Invalid, $"{at}: left out, because its name is reserved");
+            throw new EosException(Errno.Invalid, $"{at}: skipped because its name is reserved");
 
         var ofObject = (bytes as IObjectStream)?.Attributes ?? NoOptions;
         var options = new PutOptions(file.Size)
@@ -294,7 +294,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 || stored.GetValueOrDefault(key, "").Contains("!x", StringComparison.Ordinal)
             )
         )
-            return "its ACL denies access";
+            return "its ACL has deny rules that a copy would lose";
 
         // Any user who can enter a local directory can read its files as their modes allow.
         var entering = (self?.Mode ?? 0) << 2;
@@ -302,7 +302,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             !isPosix
             && entry.Kind == LocalKind.File
             && (entry.Mode & entering & ~self?.Mode & (GroupRead | OthersRead)) > 0
-            ? "its directory is closed to readers whom its mode allows"
+            ? "its mode allows readers that its directory excludes"
             : null;
     }
 }

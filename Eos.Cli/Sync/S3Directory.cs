@@ -30,10 +30,10 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
         if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https"))
             throw new EosException(
                 Errno.Invalid,
-                $"{url}: needs --endpoint or AWS_ENDPOINT_URL, such as https://s3.example.org"
+                $"{url}: specify --endpoint or AWS_ENDPOINT_URL, such as https://s3.example.org"
             );
         if (url[Scheme.Length..].Split('/', 2) is not [{ Length: > 0 } bucket, .. var rest])
-            throw new EosException(Errno.Invalid, $"{url}: names no bucket");
+            throw new EosException(Errno.Invalid, $"{url}: the URL has no bucket name");
         var config = new AmazonS3Config
         {
             ServiceURL = endpoint,
@@ -72,7 +72,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
             request.ContinuationToken =
                 page.IsTruncated == true
                     ? page.NextContinuationToken
-                        ?? throw new EosException(Errno.BadMessage, $"{PathOf("")}: its listing is cut off")
+                        ?? throw new EosException(Errno.BadMessage, $"{PathOf("")}: the listing is truncated")
                     : null;
 
             string NameOf(string key) =>
@@ -209,8 +209,8 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
                 name,
                 new EosException(
                     Errno.Invalid,
-                    $"{PathOf(name)}: left out, because "
-                        + (isTaken ? "a folder has its name" : "no file can have its name")
+                    $"{PathOf(name)}: skipped because "
+                        + (isTaken ? "a directory has the same name" : "its name is not a valid file name")
                 )
             )
             : null;

@@ -65,7 +65,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             if (pair.Existing is { } old && (pair.Entry is null || IsDirectory(old) != IsDirectory(pair.Entry)))
             {
                 if (!options.Deletes && pair.Entry is not null)
-                    throw new EosException(Errno.Exists, $"{pair.Path}: is {old.Kind.Text()}; --delete replaces it");
+                    throw new EosException(Errno.Exists, $"{pair.Path}: is {old.Kind.Text()}; use --delete to replace it");
                 await pair.Unlock.Value;
                 await RemoveAsync(pair.Target!, old, cancel);
                 pair = pair with { Existing = null };
@@ -93,7 +93,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         if (reason is not null && !options.Widens)
             throw new EosException(
                 Errno.NotPermitted,
-                $"{pair.Source.PathOf(pair.Entry!.Name)}: left out, because {reason}; --widen copies it"
+                $"{pair.Source.PathOf(pair.Entry!.Name)}: skipped because {reason}; use --widen to copy it"
             );
     }
 
@@ -269,7 +269,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         var first = await named
             ?? throw new EosException(
                 Errno.TryAgain,
-                $"{pair.Path}: left out, because another name of its file has failed"
+                $"{pair.Path}: skipped because another hard link to the same file could not be copied"
             );
         var action =
             pair.Existing is null ? SyncAction.Create
@@ -335,7 +335,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
 
     private static async Task<SyncEntry> DescribeAsync(Pair pair, CancellationToken cancel) =>
         await pair.Target!.DescribeAsync(pair.Name, cancel)
-        ?? throw new EosException(Errno.NoEntry, $"{pair.Path}: was removed meanwhile");
+        ?? throw new EosException(Errno.NoEntry, $"{pair.Path}: was removed during the sync");
 
     /// <summary>Removes a tree. Returns false if hidden entries, such as old S3 versions, keep a directory.</summary>
     private async Task<bool> RemoveAsync(ISyncDirectory directory, SyncEntry entry, CancellationToken cancel)

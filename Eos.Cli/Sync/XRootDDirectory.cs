@@ -18,7 +18,7 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
         var mark = typed.IndexOf('?', StringComparison.Ordinal) is >= 0 and var at ? at : typed.Length;
         return typed[..mark].Split('/', 5) is [var scheme, "", { Length: > 0 } host, "", var path]
             ? new($"{scheme}//{host}//{path.Trim('/')}", typed[mark..], bare)
-            : throw new EosException(Errno.Invalid, $"{typed[..mark]}: is no URL such as root://HOST//PATH");
+            : throw new EosException(Errno.Invalid, $"{typed[..mark]}: expected a URL of the form root://HOST//PATH");
     }
 
     public string PathOf(string name) => name.Length == 0 || url.EndsWith('/') ? url + name : $"{url}/{name}";
@@ -28,7 +28,7 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
     public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel)
     {
         if (name.Contains('?', StringComparison.Ordinal))
-            throw new EosException(Errno.Invalid, $"{PathOf(name)}: left out, because no URL can have its name");
+            throw new EosException(Errno.Invalid, $"{PathOf(name)}: skipped because its name cannot be used in a URL");
         var (isDirectory, size, modified) = await CallAsync(name, Library.Stat, cancel);
         return isDirectory ? bare.Directory(name) : bare.File(name, size, modified);
     }
@@ -52,7 +52,7 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
                 return name.Length == 0 || name.Contains('/', StringComparison.Ordinal)
                     ? throw new EosException(
                         Errno.Invalid,
-                        $"{PathOf(name)}: left out, because no file can have its name"
+                        $"{PathOf(name)}: skipped because its name is not a valid file name"
                     )
                     : (await DescribeAsync(name, cancel))!;
             }

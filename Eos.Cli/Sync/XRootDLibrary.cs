@@ -27,7 +27,7 @@ internal sealed unsafe partial class XRootDLibrary
         if (!NativeLibrary.TryLoad("libXrdPosix.so.3", out _library))
             throw new EosException(
                 Errno.NotSupported,
-                "a root:// source needs libXrdPosix.so.3 of XRootD 5, which Debian has as libxrdposix3"
+                "a root:// source requires libXrdPosix.so.3 from XRootD 5 (Debian package libxrdposix3)"
             );
         ((delegate* unmanaged<void*, int, int, int, void>)Export("C1Eiii"))(
             NativeMemory.AllocZeroed(objectSize),

@@ -23,7 +23,7 @@ public sealed record AuthenticationSettings(
         var order = s.Texts("order");
         if (order.Count == 0 || order.Distinct().Count() < order.Count || order.Except(Known).Any())
             throw new ConfigurationException(
-                $"eos.root.authentication.order is [{string.Join(", ", order)}]: some of {string.Join(", ", Known)}"
+                $"eos.root.authentication.order must list one or more of {string.Join(", ", Known)} without duplicates, but is [{string.Join(", ", order)}]"
             );
         return new AuthenticationSettings(order, s.Text("sss-keytab"), s.Text("krb5-keytab"), s.Text("krb5-principal"));
     }

@@ -34,7 +34,7 @@ internal sealed class Authentications
                 "gsi" => new GsiAuthentication(gsi, log),
                 "unix" => new UnixAuthentication(),
                 "host" => new HostAuthentication(),
-                _ => throw new ArgumentException($"no protocol {name}", nameof(settings)),
+                _ => throw new ArgumentException($"unknown authentication protocol {name}", nameof(settings)),
             };
     }
 
@@ -55,7 +55,7 @@ internal sealed class Authentications
         var end = payload.Span.IndexOf((byte)0);
         var name = Encoding.ASCII.GetString(end < 0 ? payload.Span : payload.Span[..end]);
         var way = _all.FirstOrDefault(way => way.Name == name && way.Offer(login.IsSecure) is not null)
-            ?? throw new CredentialException("this way of authentication is not offered here");
+            ?? throw new CredentialException("the server does not offer this authentication protocol");
         return await way.CheckAsync(payload, login, cancel) is { } identity ? await WithUserAsync(identity) : null;
     }
 
@@ -80,7 +80,7 @@ internal sealed class Authentications
         }
         catch (TimeoutException)
         {
-            throw new CredentialException("the server can't look up users now");
+            throw new CredentialException("the user lookup timed out on the server");
         }
     }
 }

@@ -104,7 +104,7 @@ internal sealed class ClientAuthorities
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or GeneralSecurityException)
         {
-            throw new ConfigurationException($"certificates of eos.http can't be read from {_path}: {e.Message}", e);
+            throw new ConfigurationException($"the certificates of eos.http can't be read from {_path}: {e.Message}", e);
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class ClientAuthorities
         }
         return content.Certificates.Count > 0
             ? content
-            : throw new ConfigurationException($"{_path} holds no certificate");
+            : throw new ConfigurationException($"{_path} contains no certificate");
     }
 
     /// <param name="Stamp">The names, sizes and modification times of the files, to detect changes.</param>

@@ -31,9 +31,9 @@ internal sealed record GridSettings(
             s.Text("voms-folder")
         );
         if (settings.Issuers.DistinctBy(issuer => issuer.Url).Count() < settings.Issuers.Count)
-            throw new ConfigurationException("eos.grid.issuers names an issuer twice");
+            throw new ConfigurationException("eos.grid.issuers contains a duplicate issuer");
         if (settings.Issuers.Count > 0 && settings.Audiences.Count == 0)
-            throw new ConfigurationException("eos.grid.audiences is empty, so that no token would count");
+            throw new ConfigurationException("eos.grid.audiences must not be empty if eos.grid.issuers is set");
         if (settings.KeyRefresh < TimeSpan.FromMinutes(1) || settings.KeyLife < settings.KeyRefresh)
             throw new ConfigurationException($"eos.grid.key-refresh is {settings.KeyRefresh}: 1m .. key-ttl");
         return settings;
@@ -45,5 +45,5 @@ internal sealed record GridSettings(
         && parsed is { Scheme: "https", Query: "", Fragment: "" }
         && EosPath.Parse(directory).Path is { IsRoot: false } path
             ? new TokenIssuerSetting(url, $"{path}")
-            : throw new ConfigurationException($"eos.grid.issuers: '{line}' is not 'https://HOST/… /eos/DIRECTORY'");
+            : throw new ConfigurationException($"eos.grid.issuers: '{line}' must have the form 'https://HOST/… /eos/DIRECTORY'");
 }

@@ -42,7 +42,7 @@ internal sealed class GsiAuthentication : IAuthentication
         using var key = server?.Certificate.GetRSAPrivateKey();
         if (server is null || key is null)
         {
-            log.LogWarning("root://: gsi needs eos.http.ssl, with authorities and a certificate with an RSA key");
+            log.LogWarning("root://: gsi requires eos.http.ssl with trusted authorities and an RSA certificate");
             return;
         }
         _server = server;
@@ -67,9 +67,9 @@ internal sealed class GsiAuthentication : IAuthentication
             case ShowsCertificate when handshake is not null:
                 return FindUser(message, handshake) is { Credentials: Proof.Proxy } user
                     ? Task.FromResult<ClientIdentity?>(user)
-                    : throw new CredentialException("the certificate has no name that rules can have");
+                    : throw new CredentialException("the certificate's subject cannot be used in mapping rules");
             default:
-                throw new CredentialException("this message of gsi is not expected");
+                throw new CredentialException("unexpected gsi message");
         }
     }
 
@@ -78,10 +78,10 @@ internal sealed class GsiAuthentication : IAuthentication
     {
         var version = message[GsiPart.Version].Span;
         if (version.Length != 4 || BinaryPrimitives.ReadInt32BigEndian(version) < FirstVersion)
-            throw new CredentialException("gsi needs a client of XRootD 4.9 or newer");
+            throw new CredentialException("gsi requires an XRootD client of version 4.9 or newer");
         var challenge = GsiMessage.Parse(message[GsiPart.Main])[GsiPart.Challenge];
         if (challenge.Length > LongestChallenge)
-            throw new CredentialException("this is no challenge of gsi");
+            throw new CredentialException("the gsi challenge is too long");
         var isPadded = !message[GsiPart.CryptoModule].Span.EndsWith("nopad"u8);
         var handshake = new GsiHandshake(new GsiExchange(), RandomNumberGenerator.GetBytes(ChallengeLength), isPadded);
         var inner = new GsiMessage(
@@ -113,7 +113,7 @@ internal sealed class GsiAuthentication : IAuthentication
             handshake.Exchange.Decrypt(message[GsiPart.Main].Span, exchange, handshake.IsPadded)
         );
         if (!GsiSignature.Recover(inner[GsiPart.SignedChallenge].Span, key).AsSpan().SequenceEqual(handshake.Challenge))
-            throw new CredentialException("the client has signed another challenge");
+            throw new CredentialException("the client signed the wrong challenge");
 
         try
         {
@@ -130,7 +130,7 @@ internal sealed class GsiAuthentication : IAuthentication
         var all = new X509Certificate2Collection();
         all.ImportFromPem(pem);
         var last = all.FirstOrDefault(one => one.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key))
-            ?? throw new CredentialException("the client does not show the certificate of its key");
+            ?? throw new CredentialException("the client did not send the certificate for its key");
         return _server!.Users.Identify(Proof.Proxy, last, all);
     }
 

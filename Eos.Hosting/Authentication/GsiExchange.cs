@@ -59,7 +59,7 @@ internal sealed class GsiExchange
         var begin = other.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
         var end = other.IndexOf(End, StringComparison.Ordinal);
         if (begin < Begin.Length || end < begin || encrypted.Length < BlockLength)
-            throw new CredentialException("the client's half of the key exchange is missing");
+            throw new CredentialException("the client's part of the key exchange is missing");
         try
         {
             var agreement = new DHBasicAgreement();
@@ -75,7 +75,7 @@ internal sealed class GsiExchange
         }
         catch (Exception e) when (e is ArgumentException or FormatException or CryptographicException)
         {
-            throw new CredentialException($"the key exchange has failed: {e.Message}");
+            throw new CredentialException($"the key exchange failed: {e.Message}");
         }
     }
 

@@ -33,13 +33,13 @@ internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnl
     public ReadOnlyMemory<byte> this[GsiPart part] =>
         Parts.Any(one => one.Part == part)
             ? Parts.First(one => one.Part == part).Bytes
-            : throw new CredentialException($"the client does not send its {part}");
+            : throw new CredentialException($"the client's gsi message has no {part} part");
 
     /// <exception cref="CredentialException">The data is not a valid <c>gsi</c> message.</exception>
     public static GsiMessage Parse(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < HeadLength || !bytes.Span.StartsWith("gsi\0"u8))
-            throw new CredentialException("this is no message of gsi");
+            throw new CredentialException("the data is not a gsi message");
         var parts = new List<(GsiPart, ReadOnlyMemory<byte>)>();
         var left = bytes[HeadLength..];
         while (left.Length >= PartHeadLength && BinaryPrimitives.ReadInt32BigEndian(left.Span) is var part and not 0)
@@ -47,7 +47,7 @@ internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnl
             var length = BinaryPrimitives.ReadInt32BigEndian(left.Span[4..]);
             left = left[PartHeadLength..];
             if (length < 0 || length > left.Length)
-                throw new CredentialException("the message of gsi breaks off");
+                throw new CredentialException("the gsi message is truncated");
             parts.Add(((GsiPart)part, left[..length]));
             left = left[length..];
         }

@@ -22,7 +22,7 @@ internal static class GsiSignature
         }
         catch (Exception e) when (e is InvalidCipherTextException or DataLengthException)
         {
-            throw new CredentialException("the client's signature is not by its key");
+            throw new CredentialException("the client's signature does not match its key");
         }
     }
 

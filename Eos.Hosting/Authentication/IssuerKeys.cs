@@ -88,11 +88,11 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
         var text = await http.GetStringAsync(configurationUrl);
         var page = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(text) ?? [];
         if ($"{page.GetValueOrDefault("issuer")}" != issuer)
-            throw new JsonException("its configuration names another issuer");
+            throw new JsonException("its configuration names a different issuer");
         return
             Uri.TryCreate($"{page.GetValueOrDefault("jwks_uri")}", UriKind.Absolute, out var url)
             && url.Scheme == Uri.UriSchemeHttps
             ? url
-            : throw new JsonException("its configuration has no jwks_uri with https");
+            : throw new JsonException("its configuration has no https jwks_uri");
     }
 }

@@ -66,7 +66,7 @@ internal sealed class IssuerTokens : IDisposable
         if (!result.IsValid)
             throw Explain(result.Exception);
         if (!IsKnownVersion(token))
-            throw Denied("its version is not known here");
+            throw Denied("its version is not supported");
 
         var groups = token.Claims.Where(claim => claim.Type == "wlcg.groups").Select(claim => claim.Value);
         var scopes = token.Claims.Where(claim => claim.Type == "scope").Select(claim => claim.Value);
@@ -112,8 +112,8 @@ internal sealed class IssuerTokens : IDisposable
                 "the token has expired, or is not valid yet"
             ),
             SecurityTokenInvalidAudienceException => Denied("its audience is not in eos.grid.audiences"),
-            _ => Denied("no key of its issuer has signed it"),
+            _ => Denied("it is not signed by a key of its issuer"),
         };
 
-    private static EosException Denied(string why) => new(Errno.AccessDenied, $"the token does not count: {why}");
+    private static EosException Denied(string why) => new(Errno.AccessDenied, $"the token was rejected: {why}");
 }

@@ -25,7 +25,7 @@ internal sealed class KerberosAuthentication : IAuthentication
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
         if (payload.Length <= HeadLength)
-            throw new CredentialException("there is no ticket");
+            throw new CredentialException("the request contains no Kerberos ticket");
         var name = Keytab.ReadClient(payload.Span[HeadLength..], isForAnyKey: false);
         return Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.Kerberos, name));
     }
@@ -35,5 +35,5 @@ internal sealed class KerberosAuthentication : IAuthentication
         new(Proof.Kerberos, Keytab.ReadClient(NegotiateToken.ReadRequest(token), isForAnyKey: true));
 
     private KerberosKeytab Keytab =>
-        _keytab?.Content ?? throw new CredentialException("the server has no key of Kerberos");
+        _keytab?.Content ?? throw new CredentialException("the server has no Kerberos key");
 }

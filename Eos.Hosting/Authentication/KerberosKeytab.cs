@@ -50,7 +50,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
         public Session(string path)
         {
             if (Krb5.CreateContext(out _context) != 0)
-                throw new CredentialException("the configuration of Kerberos can't be read");
+                throw new CredentialException("the Kerberos configuration cannot be read");
             var error = Krb5.OpenKeytab(_context, $"FILE:{path}", out _keytab);
             if (error == 0)
                 return;

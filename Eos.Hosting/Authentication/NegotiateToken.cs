@@ -24,7 +24,7 @@ internal static class NegotiateToken
         {
             // A malformed token is rejected below.
         }
-        throw new CredentialException("the header Authorization has no ticket of Kerberos");
+        throw new CredentialException("the Authorization header does not contain a Kerberos ticket");
     }
 
     private static (string Mechanism, byte[] Token) Unwrap(byte[] wrapped)

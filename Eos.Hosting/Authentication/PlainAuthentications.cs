@@ -51,6 +51,6 @@ internal sealed class TokenAuthentication(IssuerTokens? issuers) : IAuthenticati
         // Reject a foreign token at login, so the client tries another method instead of failing every request.
         return SignedToken.IsToken(token) || Macaroon.IsOne(token) || issuers?.KnowsIssuerOf(token) == true
             ? Task.FromResult<ClientIdentity?>(ClientIdentity.Nobody with { Token = token })
-            : throw new CredentialException("this is no token of EOS");
+            : throw new CredentialException("the token is not an EOS token or a token from a trusted issuer");
     }
 }

@@ -48,9 +48,9 @@ internal static class ProxyChain
             var issuer =
                 below < Longest
                     ? all.FirstOrDefault(one => IsSame(one.SubjectName, certificate.IssuerName))
-                    : throw new CredentialException("there are too many proxies");
+                    : throw new CredentialException($"the certificate chain has more than {Longest} proxies");
             if (issuer is null)
-                throw new CredentialException("the certificate that has signed the proxy is missing");
+                throw new CredentialException("the certificate that signed the proxy is missing");
             CheckInfo(info, below);
             CheckProxy(certificate, issuer, now);
             proxies?.Add(certificate);
@@ -65,11 +65,11 @@ internal static class ProxyChain
         if (time + ClockSkew < proxy.NotBefore || time >= proxy.NotAfter)
             throw new CredentialException("the proxy has expired, or is not valid yet");
         if (!IsNamedAfter(proxy.SubjectName, issuer.SubjectName))
-            throw new CredentialException("the name of the proxy is not its user's, with one number more");
+            throw new CredentialException("the proxy's subject must be its issuer's subject plus one CN");
         if (proxy.Extensions.Any(one => one.Critical && !KnownExtensions.Contains(one.Oid?.Value)))
-            throw new CredentialException("the proxy has an extension that is not known here");
+            throw new CredentialException("the proxy has an unsupported critical extension");
         if (issuer.Extensions.OfType<X509BasicConstraintsExtension>().Any(one => one.CertificateAuthority))
-            throw new CredentialException("authorities have no proxies");
+            throw new CredentialException("a certificate authority may not sign proxies");
         var usage = issuer.Extensions.OfType<X509KeyUsageExtension>().FirstOrDefault()?.KeyUsages;
         if (usage is { } allowed && !allowed.HasFlag(X509KeyUsageFlags.DigitalSignature))
             throw new CredentialException("the user's certificate may not sign proxies");
@@ -92,13 +92,13 @@ internal static class ProxyChain
         {
             var reader = new AsnReader(info.RawData, AsnEncodingRules.DER).ReadSequence();
             if (reader.PeekTag().HasSameClassAndValue(Asn1Tag.Integer) && reader.ReadInteger() < below)
-                throw new CredentialException("the proxy may not have made others");
+                throw new CredentialException("the proxy's path length limit does not allow further proxies");
             if (!FullRights.Contains(reader.ReadSequence().ReadObjectIdentifier()))
-                throw new CredentialException("the proxy has other rights than its user");
+                throw new CredentialException("the proxy's policy does not inherit the rights of its user");
         }
         catch (AsnContentException)
         {
-            throw new CredentialException("the proxy does not say what it may do");
+            throw new CredentialException("the proxy's ProxyCertInfo extension is malformed");
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
         {
             _content = exists ? read(path) : null;
             if (!exists)
-                log.LogWarning("root://: there is no file {Path}", path);
+                log.LogWarning("root://: the file {Path} does not exist", path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {

@@ -25,7 +25,7 @@ internal sealed class SssAuthentication : IAuthentication
         {
             var keys = SssKeytab.Read(path);
             if (keys.Count == 0)
-                log.LogWarning("root://: {Path} holds no key", path);
+                log.LogWarning("root://: the keytab {Path} contains no keys", path);
             return keys;
         }
     }
@@ -42,12 +42,12 @@ internal sealed class SssAuthentication : IAuthentication
         CancellationToken cancel
     )
     {
-        var keys = _keytab?.Content ?? throw new CredentialException("the server has no keys");
+        var keys = _keytab?.Content ?? throw new CredentialException("the server has no sss keys");
         var packet = SssPacket.Open(payload.Span, keys, _clock.Now);
         if (packet.Key.IsBoundToAddress && !await IsFromAsync(packet.Hosts, login.Address, cancel))
-            throw new CredentialException("the proof is from another address than the client");
+            throw new CredentialException("the sss credentials were created for a different address than the client's");
         if (!_seen.Add(packet.Nonce.Span, _clock.Now))
-            throw new CredentialException("the proof has been used before");
+            throw new CredentialException("the sss credentials have been used before");
         var name = packet.Key.BelievesClient ? packet.Name : packet.Key.User;
         var isToken = packet.Endorsement.StartsWith(SignedToken.Prefix, StringComparison.Ordinal);
         return new ClientIdentity(Proof.SharedKey, name) { Token = isToken ? packet.Endorsement : "" };

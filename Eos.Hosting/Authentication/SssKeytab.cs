@@ -61,24 +61,24 @@ internal static class SssKeytab
         if (path.EndsWith(".grp", StringComparison.Ordinal))
             allowed |= UnixFileMode.GroupRead;
         if ((File.GetUnixFileMode(path) & ~allowed) != 0)
-            throw new InvalidDataException($"{path} holds keys, and others may use it: chmod 600");
+            throw new InvalidDataException($"the keytab {path} has too broad permissions; restrict them with chmod 600");
     }
 
     private static SssKey ParseLine(string line)
     {
         var parts = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         if (parts[0] is not ("0" or "1"))
-            throw new FormatException("it does not begin with 0, the number of the format");
+            throw new FormatException("the line must start with the format version, 0 or 1");
         var values = new Dictionary<char, string>();
         foreach (var text in parts.Skip(1))
         {
             if (text.Length < 3 || text[1] != ':' || !Fields.Contains(text[0], StringComparison.Ordinal))
-                throw new FormatException("a word is no field: u:USER g:GROUP n:NAME N:NUMBER c:TIME e:TIME f:0 k:KEY");
+                throw new FormatException("invalid field; expected u:USER g:GROUP n:NAME N:NUMBER c:TIME e:TIME f:0 k:KEY");
             if (!values.TryAdd(text[0], text[2..]))
-                throw new FormatException($"{text[0]}: stands there twice");
+                throw new FormatException($"the field {text[0]}: appears twice");
         }
         return new SssKey(
-            ParseNumber(values, 'N') ?? throw new FormatException("N:, the number of the key, is missing"),
+            ParseNumber(values, 'N') ?? throw new FormatException("the field N: (key number) is missing"),
             values.GetValueOrDefault('n', "nowhere"),
             values.GetValueOrDefault('u', "nobody"),
             ParseSecret(values.GetValueOrDefault('k', "")),
@@ -92,15 +92,15 @@ internal static class SssKeytab
             return null;
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new FormatException($"{field}: is no number");
+            : throw new FormatException($"the field {field}: is not a number");
     }
 
     private static byte[] ParseSecret(string text)
     {
         if (text.Length % 2 != 0 || !text.All(char.IsAsciiHexDigit))
-            throw new FormatException("k:, the key, is torn, or not hexadecimal");
+            throw new FormatException("the field k: (key) is truncated or not hexadecimal");
         return text.Length / 2 is >= ShortestKey and <= LongestKey
             ? Convert.FromHexString(text)
-            : throw new FormatException($"k:, the key, has {text.Length / 2} bytes: {ShortestKey} to {LongestKey}");
+            : throw new FormatException($"the field k: (key) has {text.Length / 2} bytes, but must have {ShortestKey} to {LongestKey}");
     }
 }

@@ -40,10 +40,10 @@ internal sealed record SssPacket(
     {
         const byte blowfish = (byte)'0';
         if (payload.Length is < HeadLength + ItemsAt + SumLength or > MaxLength || payload[7] != blowfish)
-            throw new CredentialException("this is no proof of sss");
+            throw new CredentialException("the payload does not contain sss credentials");
         var bodyAt = HeadLength + payload[6]; // Skip the key name; the id identifies the key.
         if (payload.Length < bodyAt + ItemsAt + SumLength)
-            throw new CredentialException("the proof breaks off");
+            throw new CredentialException("the sss credentials are truncated");
         var body = payload[bodyAt..].ToArray();
         var (key, plain) = keys[BinaryPrimitives.ReadInt64BigEndian(payload[8..])]
             .Select(key => (key, Plain: Decrypt(body, key)))
@@ -54,7 +54,7 @@ internal sealed record SssPacket(
             throw new CredentialException("the key has expired");
         CheckTime(BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(TimeAt)), now);
         if (plain[OptionAt] != 0)
-            throw new CredentialException("the server does not tell login names");
+            throw new CredentialException("the server does not support sss requests for the login name");
         return ReadItems(key, plain);
     }
 
@@ -72,7 +72,7 @@ internal sealed record SssPacket(
     {
         var age = now.Seconds - FirstSecond - made;
         if (Math.Abs(age) >= (long)Life.TotalSeconds)
-            throw new CredentialException($"the proof was made {age} s ago by the server's clock: check the clocks");
+            throw new CredentialException($"the sss credentials were created {age} s ago by the server's clock; check the clocks");
     }
 
     /// <summary>Reads the packet's items, each a type byte, a 2-byte length and NUL-terminated text.</summary>
@@ -88,7 +88,7 @@ internal sealed record SssPacket(
         {
             var length = left.Length < headLength ? left.Length : BinaryPrimitives.ReadUInt16BigEndian(left[1..]);
             if (left.Length < headLength + length)
-                throw new CredentialException("the proof breaks off");
+                throw new CredentialException("the sss credentials are truncated");
             var text = Encoding.UTF8.GetString(left.Slice(headLength, length).TrimEnd((byte)0));
             packet = left[0] switch
             {

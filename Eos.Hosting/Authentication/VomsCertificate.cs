@@ -37,11 +37,11 @@ internal sealed record VomsCertificate(
             var all = Items(Open(extension).ReadSequence().ReadSequence()).Take(MaxCertificates + 1).ToList();
             return all.Count <= MaxCertificates
                 ? [.. all.Select(Read)]
-                : throw new CredentialException("they are too many");
+                : throw new CredentialException($"the proxy has more than {MaxCertificates} attribute certificates");
         }
         catch (Exception e) when (e is AsnContentException or CryptographicException)
         {
-            throw new CredentialException("they can't be read");
+            throw new CredentialException("the attribute certificates are malformed");
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed record VomsCertificate(
             }
             else if (isCritical)
             {
-                throw new CredentialException($"they have the condition {id}, which is not known here");
+                throw new CredentialException($"the attribute certificate has the unsupported critical extension {id}");
             }
         }
         return signers;

@@ -41,7 +41,7 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
             when (e is CredentialException or IOException or UnauthorizedAccessException or CryptographicException)
         {
             var subject = CertificateSubject.Format(user.SubjectName);
-            log.LogWarning("the VOMS attributes of {Subject} do not count: {Text}", subject, e.Message);
+            log.LogWarning("ignoring the VOMS attributes of {Subject}: {Text}", subject, e.Message);
             return [];
         }
     }
@@ -55,20 +55,20 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
         )
             return [];
         if (certificate.Attributes.Any(one => OrganisationOf(one) != organisation || one.Any(char.IsControl)))
-            throw new CredentialException($"not all are of {organisation}");
+            throw new CredentialException($"not all attributes belong to the organisation {organisation}");
         if (certificate.Signers is not [var signer, ..] || !IsListed(signer, own))
-            throw new CredentialException($"no .lsc file in {own} names their server");
+            throw new CredentialException($"no .lsc file in {own} lists the VOMS server");
         if (!authorities.BelieveServer(signer, certificate.Signers))
-            throw new CredentialException("no authority has signed their server's certificate, or it has expired");
+            throw new CredentialException("the VOMS server's certificate is not signed by a trusted authority, or has expired");
         if (!IsSigned(certificate, signer))
-            throw new CredentialException("their server has not signed them");
+            throw new CredentialException("the attributes are not signed by the VOMS server");
         if (!IsFor(certificate, user))
-            throw new CredentialException("they are for another certificate");
+            throw new CredentialException("the attributes were issued for another certificate");
 
         var now = clock.Now.ToDateTimeOffset();
         return now + ClockSkew >= certificate.Validity.Start && now < certificate.Validity.End
             ? certificate.Attributes
-            : throw new CredentialException("they have expired, or are not valid yet");
+            : throw new CredentialException("the attributes have expired, or are not valid yet");
     }
 
     private static string OrganisationOf(string attribute) => attribute.Split('/') is ["", var name, ..] ? name : "";

@@ -89,7 +89,7 @@ internal sealed class Backups(
         }
         catch (EosException failure)
         {
-            log.Error("the backup has failed: {0}", failure.Message);
+            log.Error("the backup failed: {0}", failure.Message);
             _due = clock.Now + Shorter(settings.Interval, LongestPauseAfterFailure);
         }
     }
@@ -118,7 +118,7 @@ internal sealed class Backups(
         }
         catch (EosException failure)
         {
-            log.Warning("the backup on the data disks has failed: {0}", failure.Message);
+            log.Warning("the backup on the data disks failed: {0}", failure.Message);
             _dueOnDisks = clock.Now + Shorter(settings.Interval, LongestPauseAfterFailure);
         }
     }
@@ -128,10 +128,10 @@ internal sealed class Backups(
     private Func<Task<Answer>> JobIn(string path, Order order)
     {
         if (!Path.IsPathFullyQualified(path))
-            throw new EosException(Errno.Invalid, $"name an absolute folder, or set eos.backup.folder on {self.Name}");
+            throw new EosException(Errno.Invalid, $"specify an absolute folder path, or set eos.backup.folder on {self.Name}");
         var keep = settings.Keep;
         if (order.Options.ContainsKey("keep") && !(int.TryParse(order.Option("keep"), out keep) && keep > 0))
-            throw new EosException(Errno.Invalid, "--keep is a number from 1");
+            throw new EosException(Errno.Invalid, "--keep must be a number of at least 1");
 
         var folder = new BackupFolder(path, self.Name, state);
         if (order.Verb == "verify")
@@ -204,7 +204,7 @@ internal sealed class Backups(
             await CatchUpAsync();
             var made = await make(now);
             var verdict = made.Verdict;
-            log.Info("the metadata are backed up in {0} on {1}", made.Folder, made.Node);
+            log.Info("backed up the metadata to {0} on {1}", made.Folder, made.Node);
             return new Answer(
                 self.Place,
                 [RecordOf(made)],
@@ -228,7 +228,7 @@ internal sealed class Backups(
         for (var waited = TimeSpan.Zero; await OwnVersionAsync() < written; waited += Look)
         {
             if (waited > CatchUpTimeout)
-                throw new IOException("its member lags behind the metadata store: see 'eos qdb ls'");
+                throw new IOException("this node's member lags behind the metadata store: see 'eos qdb ls'");
             await timer.WaitForNextTickAsync();
         }
     }
@@ -261,7 +261,7 @@ internal sealed class Backups(
         }
         return lines.Count > 0
             ? new Answer(self.Place, [.. records], [.. lines])
-            : throw new EosException(Errno.NoEntry, $"{path} on {self.Name} has no backup of that node");
+            : throw new EosException(Errno.NoEntry, $"{path} on {self.Name} contains no backup of that node");
     }
 
     private static AdminRecord RecordOf(MadeBackup backup) =>

@@ -125,7 +125,7 @@ internal sealed class DiskBackupWriter(
                 case Answer when offset < size:
                     break;
                 case var other:
-                    throw new IOException((other as NodeAdminProtocol.Failed)?.Text ?? "it takes no backups now");
+                    throw new IOException((other as NodeAdminProtocol.Failed)?.Text ?? "the node does not accept backups at the moment");
             }
         }
     }

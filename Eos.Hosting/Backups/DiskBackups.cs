@@ -40,7 +40,7 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
             .OrderBy(candidate => candidate.Folder.List().Select(backup => backup.Made).LastOrDefault())
             .ToList();
         if (chosen is not [var (disk, folder), ..])
-            throw new IOException($"no writable data disk has {2 * size} bytes free beside its headroom");
+            throw new IOException($"no writable data disk has {2 * size} bytes free in addition to its headroom");
 
         disk.CheckLabel();
         folder.Begin();

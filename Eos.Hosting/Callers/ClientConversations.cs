@@ -56,7 +56,7 @@ internal sealed class ClientConversations(
                 else if (message is GatewayProtocol.IRequest or GatewayProtocol.Acknowledge or GatewayProtocol.Abandon)
                     gateway.Tell(message, answers);
                 else
-                    throw new InvalidDataException($"{message.GetType().Name} is nothing that a client says");
+                    throw new InvalidDataException($"unexpected message {message.GetType().Name} from a client");
             }
         }
         finally
@@ -100,12 +100,12 @@ internal sealed class ClientConversations(
         if (ticket is null)
             return refusal;
         if (ticket != CallerResolver.Unsigned(caller) with { Expires = ticket.Expires })
-            return new Refusal(Errno.NotPermitted, "the ticket is another's");
+            return new Refusal(Errno.NotPermitted, "the ticket was issued to another caller");
 
         // Rules for tokens and trusted proxy hosts rely on the protocol that a request states.
         return caller.Identity.Credentials == Proof.UnixSocket || claim.Door == caller.Protocol
             ? null
-            : new Refusal(Errno.NotPermitted, $"the request has come by {caller.Protocol}, and names another way");
+            : new Refusal(Errno.NotPermitted, $"the request arrived over {caller.Protocol}, but states another protocol");
     }
 
     /// <summary>Queues the gateway's responses for one connection. Disconnects a client that stops reading.</summary>

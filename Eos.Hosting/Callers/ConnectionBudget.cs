@@ -57,9 +57,9 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
         {
             var held = _held.GetValueOrDefault(caller);
             if (_total >= max)
-                return $"too many connections: this node takes {max}";
+                return $"too many connections: this node accepts at most {max}";
             if (held >= max - _total)
-                return $"too many connections: {caller} has {held}, and the rest is kept for others";
+                return $"too many connections: {caller} has {held}, and the rest are reserved for other callers";
             if (within?.Take(caller) is { } refusal)
                 return refusal;
             _held[caller] = held + 1;

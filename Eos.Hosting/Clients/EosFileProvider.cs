@@ -28,7 +28,7 @@ public sealed class EosFileProvider : IFileProvider
         _client = client;
         _root = root.StartsWith('/')
             ? root.TrimEnd('/')
-            : throw new ArgumentException("must be absolute", nameof(root));
+            : throw new ArgumentException("the path must be absolute", nameof(root));
     }
 
     /// <inheritdoc/>

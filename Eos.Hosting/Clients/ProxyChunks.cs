@@ -65,6 +65,6 @@ internal sealed class ProxyChunks
         var rest = frame[SocketFrames.HeaderSize..];
         return rest.Length < length ? null
             : rest.Length == length ? SocketFrames.ReadRest(rest.ToArray(), manifest)
-            : throw new InvalidDataException("the frame is longer than it says");
+            : throw new InvalidDataException("the frame is longer than its header states");
     }
 }

@@ -13,17 +13,17 @@ internal static class DiskPaths
     public static void Check(string path, IEnumerable<string> others)
     {
         if (others.FirstOrDefault(other => IsBelow(path, other) || IsBelow(other, path)) is { } nested)
-            throw new EosException(Errno.Invalid, $"of the disks {path} and {nested} one lies within the other");
+            throw new EosException(Errno.Invalid, $"the disks {path} and {nested} are nested; one must not contain the other");
         if (File.Exists(path))
-            throw new EosException(Errno.NotADirectory, $"the disk {path} is no folder: name where it is mounted");
+            throw new EosException(Errno.NotADirectory, $"the disk {path} is not a folder: specify its mount point");
         var there = Directory.Exists(path) ? path : Path.GetDirectoryName(path)!;
         if (!Directory.Exists(there))
-            throw new EosException(Errno.NoEntry, $"there is no folder {there} for the disk {path}: is it mounted?");
+            throw new EosException(Errno.NoEntry, $"the folder {there} for the disk {path} does not exist: is it mounted?");
         CheckWritable(there);
         if (there != path || StoreCheck.LabelOf(path) is not null)
             return;
         if (Directory.EnumerateFileSystemEntries(path).Any(entry => Path.GetFileName(entry) != "lost+found"))
-            throw new EosException(Errno.NotEmpty, $"the disk {path} is not empty: name an empty folder on it");
+            throw new EosException(Errno.NotEmpty, $"the disk {path} is not empty: specify an empty folder on it");
     }
 
     /// <summary>Writes, syncs and removes a probe file.</summary>

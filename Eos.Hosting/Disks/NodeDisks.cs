@@ -79,7 +79,7 @@ internal sealed class NodeDisks(
 
         foreach (var path in record.NewDisks)
             while (!await TryAddAsync(path, cancel))
-                system.Log.Info("the disk {0} waits for its number", path);
+                system.Log.Info("the disk {0} is waiting for a filesystem id", path);
     }
 
     /// <summary>Adds an empty disk, or a disk with this instance's label, as a filesystem.</summary>
@@ -170,7 +170,7 @@ internal sealed class NodeDisks(
     private static EosException Occupied(DiskRecord disk) =>
         new(
             Errno.Exists,
-            $"{disk.Path} is the place of filesystem {disk.Id}; if its disk was replaced, run 'eos fs replace {disk.Id}'"
+            $"{disk.Path} is the path of filesystem {disk.Id}; if its disk was replaced, run 'eos fs replace {disk.Id}'"
         );
 
     /// <summary>Starts the filesystem at the disk's path, unless it already runs there.</summary>
@@ -233,7 +233,7 @@ internal sealed class NodeDisks(
                     }
                 );
                 await StopAsync(id);
-                system.Log.Info("filesystem {0} is removed: its disk can be unmounted", id);
+                system.Log.Info("filesystem {0} was removed: its disk can be unmounted", id);
             }
         }
         finally

@@ -62,7 +62,7 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
                 continue;
             logAt = BootClock.Instance.Now + LogInterval;
             var seen = string.Join(", ", members.Zip(answers, (member, answer) => $"{member.Address}: {answer}"));
-            system.Log.Warning("Eos waits for a node that serves, or for {0} new ones. It sees {1}", voters, seen);
+            system.Log.Warning("Eos is waiting for a serving node, or for {0} new nodes. Current members: {1}", voters, seen);
         }
     }
 

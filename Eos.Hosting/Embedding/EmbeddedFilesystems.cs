@@ -76,8 +76,7 @@ internal sealed class EmbeddedFilesystems(
                 : Directory.Exists(path) || (other.Host, other.Path) == (template.Host, path);
             if (!isThisDisk && (fs.Active == Activity.Online || IsRegistered(fs)))
                 throw new ConfigurationException(
-                    $"{path} is filesystem {fs.Id}, but that id is taken by {other.Node}:{other.Path}: each node "
-                        + "needs an eos.node.filesystem of its own, or none and a new data folder"
+                    $"{path} is filesystem {fs.Id}, but that id is taken by {other.Node}:{other.Path}: give each node its own eos.node.filesystem, or unset it and use a new data folder"
                 );
         }
     }

@@ -69,7 +69,7 @@ public sealed class EmbeddedNode
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(options);
         if (!system.Settings.Config.HasPath($"akka.coordinated-shutdown.phases.{Embedding.StopPhase}"))
-            throw new ConfigurationException($"the configuration of {system.Name} lacks EmbeddedNode.Configuration");
+            throw new ConfigurationException($"the configuration of {system.Name} lacks the fallback to EmbeddedNode.Configuration");
         var node = new EmbeddedNode(system, options);
         await node.StartOnceAsync();
         return node;
@@ -146,7 +146,7 @@ public sealed class EmbeddedNode
         var shutdown = CoordinatedShutdown.Get(_system);
         if (_running.Exception?.InnerException is not { } failure || shutdown.ShutdownReason is not null)
             return;
-        _system.Log.Error(failure, "Eos can not run in {0}: {1}", _system.Name, failure.Message);
+        _system.Log.Error(failure, "Eos cannot run in {0}: {1}", _system.Name, failure.Message);
         _gateway.Close($"Eos could not start: {failure.Message}");
         await shutdown.Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
     }

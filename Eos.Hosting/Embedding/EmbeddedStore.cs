@@ -49,7 +49,7 @@ internal sealed class EmbeddedStore
         );
         var disks = DisksOf(_folder);
         if (await StoreCheck.RetryAsync(() => StoreCheck.AreForeignAsync(rows, disks), cancel))
-            throw Refusal(_folder, "the metadata store is that of another instance");
+            throw Refusal(_folder, "the metadata store belongs to another instance");
 
         // A journal restored from a backup that predates its upgrade recovers its id from the disks.
         var labelled = StoreCheck.Labelled(disks).Select(path => StoreLabel.Read(new FolderDisk(path))?.Store);

@@ -82,10 +82,10 @@ public sealed class EosOptions(string dataFolder)
     internal void Validate()
     {
         if (Voters is not null && Shared is not null)
-            throw new ConfigurationException("EosOptions.UseRaft and EosOptions.Shared exclude each other");
+            throw new ConfigurationException("EosOptions.UseRaft and EosOptions.Shared cannot be used together");
         if (Role is null || Disks is null || Disks.Any(string.IsNullOrWhiteSpace))
             throw new ConfigurationException(
-                "EosOptions.Role and EosOptions.Disks cannot be null, nor can a disk be empty"
+                "EosOptions.Role and EosOptions.Disks cannot be null, and a disk path cannot be empty"
             );
         foreach (
             var port in new[] { HttpPort, S3Port, WebDavPort, RootPort }.Where(port =>
@@ -114,9 +114,9 @@ public sealed class SharedStores
         ArgumentNullException.ThrowIfNull(snapshotPlugin);
         ArgumentNullException.ThrowIfNull(secret);
         if (journalPlugin.Length == 0 || snapshotPlugin.Length == 0)
-            throw new ConfigurationException("nodes of Eos need a journal and a snapshot store that all of them reach");
+            throw new ConfigurationException("SharedStores needs a journal and a snapshot store that all Eos nodes can reach");
         if (secret.Length < ShortestSecret)
-            throw new ConfigurationException($"the secret of nodes of Eos needs at least {ShortestSecret} characters");
+            throw new ConfigurationException($"the secret of SharedStores needs at least {ShortestSecret} characters");
         JournalPlugin = journalPlugin;
         SnapshotPlugin = snapshotPlugin;
         Secret = secret;

@@ -83,8 +83,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
             .FirstOrDefault(member => !member.Equals(self) && member.IsOlderThan(self));
         if (options.Shared is null && older is not null)
             throw new ConfigurationException(
-                $"{older.Address} may have Eos as well: call EosOptions.UseRaft, name the stores that all nodes reach "
-                    + "(EosOptions.Shared), or the role of the only node that has Eos (EosOptions.Role)"
+                $"{older.Address} may also be running Eos: call EosOptions.UseRaft, set EosOptions.Shared to stores that all nodes can reach, or set EosOptions.Role to the role of the only Eos node"
             );
     }
 

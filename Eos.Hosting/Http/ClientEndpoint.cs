@@ -75,7 +75,7 @@ internal sealed class ClientEndpoint(
                         or OverflowException
             )
         {
-            log.LogDebug("the command line at {Host} is gone: {Text}", caller.Host, e.Message);
+            log.LogDebug("the command-line client at {Host} disconnected: {Text}", caller.Host, e.Message);
         }
     }
 }

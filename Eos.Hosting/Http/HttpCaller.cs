@@ -32,13 +32,13 @@ internal static class HttpCaller
         if (credentials.Key.Length == 0)
             return credentials;
         if (!http.Request.IsHttps && !IPAddress.IsLoopback(IPAddress.Parse(credentials.Host)))
-            throw new EosException(Errno.AccessDenied, "a front end on another machine sends its key by TLS only");
+            throw new EosException(Errno.AccessDenied, "a front end on another machine must send its key over TLS");
         if (!headers.TryGetValue("Remote-User", out var named))
             return credentials;
 
         var users = await names.ReadAsync();
         if (users.Uid(named.ToString().Split('@')[0]) is not (> 0 and var uid))
-            throw new EosException(Errno.AccessDenied, $"Remote-User: '{named}' is no user of this node, or root");
+            throw new EosException(Errno.AccessDenied, $"Remote-User: '{named}' is not a user of this node, or is root");
         return credentials with { RoleUid = uid, RoleGid = users.PrimaryGroupOf(uid) };
     }
 

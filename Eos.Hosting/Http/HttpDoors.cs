@@ -217,7 +217,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 _ when OtherSites.ActForUser(http) => HttpFailure.AnswerForPeopleAsync(
                     http,
                     Errno.AccessDenied,
-                    "a page of another site needs a token to change something here"
+                    "a cross-site request needs a token to make changes"
                 ),
                 LoginEndpoint.Path => login.RunAsync(http),
                 LoginEndpoint.AuthorityPath => login.SendAuthorityAsync(http),
@@ -325,7 +325,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.AnswerAsync(
                     http,
                     Errno.AccessDenied,
-                    "this node moves contents by TLS only"
+                    "this node transfers file contents only over TLS"
                 ),
                 _ => endpoint.RunAsync(http),
             }

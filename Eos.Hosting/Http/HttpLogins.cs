@@ -37,7 +37,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
                 {
                     Login = login,
                 }
-                : throw new EosException(Errno.AccessDenied, "passwords count by TLS only: replace this one");
+                : throw new EosException(Errno.AccessDenied, "passwords are accepted only over TLS: this one was sent unencrypted, so replace it");
         try
         {
             return credentials.Key.Length == 0 ? await WithTicketAsync(http, credentials) : credentials;

@@ -74,7 +74,7 @@ internal static class HttpTls
         if (settings.Tls is not { Authorities.Length: > 0 } tls)
             return null;
         if (!ProxyHandshake.IsSupported)
-            log.LogWarning("proxy certificates need OpenSSL 3 to count by HTTPS");
+            log.LogWarning("proxy certificates need OpenSSL 3 to be accepted over HTTPS");
         var clock = SystemClock.Instance;
         var authorities = new ClientAuthorities(tls.Authorities, clock);
         var voms = settings.Grid is { } grid ? new VomsSigners(grid.VomsFolder, authorities, clock, log) : null;

@@ -20,11 +20,11 @@ internal static class MacaroonRequests
     public static async Task AnswerAsync(NamespaceCall call)
     {
         if (!call.Request.IsHttps)
-            throw new EosException(Errno.AccessDenied, "macaroons are issued by TLS only");
+            throw new EosException(Errno.AccessDenied, "macaroons are issued only over TLS");
         var body = new byte[LargestBody + 1];
         var length = await call.Request.Body.ReadAtLeastAsync(body, body.Length, false, call.Cancel);
         if (length > LargestBody)
-            throw new EosException(Errno.FileTooLarge, $"a request for a macaroon has {LargestBody} bytes at most");
+            throw new EosException(Errno.FileTooLarge, $"a macaroon request can have at most {LargestBody} bytes");
 
         var (caveats, validity) = Parse(body.AsSpan(0, length));
         KeyValuePair<string, string>[] options = [new("seconds", $"{(long)validity.TotalSeconds}")];

@@ -92,7 +92,7 @@ internal sealed class NamespaceEndpoint(
             "COPY" when CopyRequest.IsOne(call.Request) => copies.RunAsync(call),
             "COPY" => DavTrees.CopyAsync(call),
             "MOVE" => DavTrees.MoveAsync(call),
-            var other => throw new EosException(Errno.NotSupported, $"{other} is not known here"),
+            var other => throw new EosException(Errno.NotSupported, $"the HTTP method {other} is not supported"),
         };
 
     /// <summary>Returns the WebDAV-specific status for an error, or null to use that of its errno.</summary>
@@ -134,7 +134,7 @@ internal sealed class NamespaceEndpoint(
         }
         catch (EosException refusal) when (refusal.Why == Errno.IsADirectory)
         {
-            log.LogTrace("{Path} is a directory: it is listed", call.Path);
+            log.LogTrace("{Path} is a directory; listing it", call.Path);
         }
 
         if (DirectoryPages.IsRedirected(call))
@@ -205,7 +205,7 @@ internal sealed class NamespaceEndpoint(
     private static async Task MakeDirectoryAsync(NamespaceCall call)
     {
         if (call.Http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody)
-            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, Errno.Invalid, "MKCOL takes no body");
+            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, Errno.Invalid, "MKCOL must not have a body");
         var isForNew = call.Request.Headers.IfNoneMatch == "*";
         if (!isForNew)
             await Preconditions.CheckAsync(call);
@@ -244,7 +244,7 @@ internal sealed class NamespaceEndpoint(
             var key = pair.DecodeName().ToString();
             Encryption.RequireNoOption(key, pair.EncodedValue.ToString());
             if (RequestOptions.IsKey(key) && HttpUrl.Unescape(pair.EncodedValue.ToString()) is null)
-                throw new EosException(Errno.Invalid, $"{key}: its value is not UTF-8");
+                throw new EosException(Errno.Invalid, $"{key}: the value is not UTF-8");
         }
     }
 }

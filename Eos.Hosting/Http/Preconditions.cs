@@ -63,7 +63,7 @@ internal static class Preconditions
     {
         var outcome = Judge(http.Request, current);
         if (outcome == ConditionOutcome.Failed)
-            throw new EosException(Errno.Stale, "a condition of the request (If-…) does not hold");
+            throw new EosException(Errno.Stale, "a precondition of the request (If-…) failed");
         if (outcome == ConditionOutcome.NotModified)
             http.Response.StatusCode = StatusCodes.Status304NotModified;
         return outcome == ConditionOutcome.NotModified;

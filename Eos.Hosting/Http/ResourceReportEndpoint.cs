@@ -25,12 +25,12 @@ internal sealed class ResourceReportEndpoint(Func<EosClient> client, CommandRunn
         try
         {
             if (http.Request.Method is not ("GET" or "HEAD"))
-                throw new EosException(Errno.NotSupported, $"{Path} takes GET and HEAD");
+                throw new EosException(Errno.NotSupported, $"{Path} supports only GET and HEAD");
 
             var root = CallerResolver.OwnClient(client(), "resource-report");
             var spaces = await root.SpacesAsync(http.RequestAborted);
             if (!spaces.Rows.Any(space => space.Name == "default" && space.Keys.GetValueOrDefault(Switch) == "on"))
-                throw new EosException(Errno.NoEntry, $"the report is not published: {Switch} of the space default");
+                throw new EosException(Errno.NoEntry, $"the report is not published: {Switch} is not 'on' in the space default");
 
             var json = await GetReportAsync(root).WaitAsync(http.RequestAborted);
             http.Response.ContentType = "application/json";

@@ -79,7 +79,7 @@ internal sealed class ServerCertificate
         }
         catch (ConfigurationException e)
         {
-            _log.LogWarning("the former certificate stays in use: {Text}", e.Message);
+            _log.LogWarning("the previous certificate stays in use: {Text}", e.Message);
         }
     }
 

@@ -60,7 +60,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
         var root = CallerResolver.OwnClient(client(), "tape-rest-api");
         var space = (await root.SpacesAsync(cancel)).Rows.FirstOrDefault(space => space.Name == "default");
         if (space?.Keys.GetValueOrDefault(Switch) != "on")
-            throw new EosException(Errno.NoEntry, $"the tape REST API is off: {Switch} of the space default");
+            throw new EosException(Errno.NoEntry, $"the tape REST API is off: {Switch} is not 'on' in the space default");
         var instance = (await root.VersionAsync(cancel)).Instance;
         var call = new Call(
             http,
@@ -149,7 +149,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             string? ProblemOf(FileRecord? file, string problem) =>
                 file is null ? problem
                 : file.IsOnDisk() || file.Requests().Contains($"{id}") ? null
-                : file.Attributes.GetValueOrDefault(TapeCopy.RetrieveErrorKey, "it was cancelled, or released");
+                : file.Attributes.GetValueOrDefault(TapeCopy.RetrieveErrorKey, "staging was cancelled, or the file was released");
         }
 
         public async Task CancelAsync(Guid id)
@@ -157,7 +157,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             var (_, staged) = await requests.ReadAsync(id, _cancel);
             var paths = await ReadPathsAsync(body => body.Paths);
             if (paths.Except(staged.Select(one => one.Path)).FirstOrDefault() is { } other)
-                throw new EosException(Errno.Invalid, $"{other} is no file of the request");
+                throw new EosException(Errno.Invalid, $"{other} is not part of the stage request");
             await EndAsync(paths, TapeStep.Abort, $"{id}");
         }
 
@@ -224,12 +224,12 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
                     paths.Length is > 0 and <= MaxPaths
                     && paths.All(path => path is ['/', ..] and { Length: <= LongestPath })
                     ? [.. paths.OfType<string>()]
-                    : throw new EosException(Errno.Invalid, $"a request has 1 to {MaxPaths} absolute paths");
+                    : throw new EosException(Errno.Invalid, $"a request must have 1 to {MaxPaths} absolute paths");
             }
             catch (Exception wrong)
                 when (wrong is JsonException or BadHttpRequestException or EosException { Why: Errno.FileTooLarge })
             {
-                throw new EosException(Errno.Invalid, $"the body is no request: {wrong.Message}");
+                throw new EosException(Errno.Invalid, $"the request body is not valid: {wrong.Message}");
             }
         }
     }

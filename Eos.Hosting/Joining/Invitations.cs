@@ -74,7 +74,7 @@ internal sealed class Invitations(
             if ((use.Attempt, use.Place) != (request.Attempt, request.Place))
                 throw new EosException(
                     Errno.AccessDenied,
-                    $"the join token was used by {use.Place} already: 'eos node token' prints another"
+                    $"the join token was used by {use.Place} already: get a new one with 'eos node token'"
                 );
             roles = use.Roles;
             return row.SetItem("", JsonSerializer.Serialize(now with { Use = use }));
@@ -105,7 +105,7 @@ internal sealed class Invitations(
         if (IsLoopback(request.Place) != IsLoopback(httpPlace))
             throw new EosException(
                 Errno.NetworkUnreachable,
-                $"{request.Place} and {httpPlace} can't reach each other: give both nodes --host, or neither"
+                $"{request.Place} and {httpPlace} can't reach each other: start both nodes with --host, or neither"
             );
 
         static bool IsLoopback(string place) => HostSettings.IsLoopback(NodeNames.HostOf(place));
@@ -122,7 +122,7 @@ internal sealed class Invitations(
     private static EosException NotValid() =>
         new(
             Errno.KeyExpired,
-            "the join token has expired, or is not of this instance: 'eos node token' prints another"
+            "the join token has expired or belongs to another instance: get a new one with 'eos node token'"
         );
 
     /// <param name="Use">The request that consumed the token, with the roles that were granted.</param>

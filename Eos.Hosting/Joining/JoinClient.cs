@@ -88,7 +88,7 @@ internal static class JoinClient
     }
 
     private static EosException Foreign(JoinToken token) =>
-        new(Errno.BadMessage, $"what answers at {token.Place} did not make this token");
+        new(Errno.BadMessage, $"the server at {token.Place} did not issue this join token");
 
     private static Uri UrlOf(JoinToken token) => new($"http://{token.Place}/join");
 

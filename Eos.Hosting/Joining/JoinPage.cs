@@ -18,7 +18,7 @@ internal static class JoinPage
                 !HttpMethods.IsPost(http.Request.Method)
                 || http.Request.ContentLength is not (> 0 and <= LongestRequest)
             )
-                throw new EosException(Errno.Invalid, "this page is for 'eos server --join'");
+                throw new EosException(Errno.Invalid, "this endpoint is only for 'eos server --join'");
             if (invitations is null)
                 throw new EosException(Errno.TryAgain, "the node is starting");
             var message = new byte[http.Request.ContentLength.Value];

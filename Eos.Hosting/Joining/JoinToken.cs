@@ -44,7 +44,7 @@ internal sealed record JoinToken(string Place, string Secret)
             && place is { PathAndQuery: "/", UserInfo: "", Fragment: "" }
         )
             return new JoinToken(bare[Mark.Length..colon], bare[(colon + 1)..]);
-        throw new EosException(Errno.Invalid, "this is no join token, or not all of one: 'eos node token' prints one");
+        throw new EosException(Errno.Invalid, "the join token is invalid or incomplete: get one with 'eos node token'");
     }
 
     public override string ToString() => $"{Mark}{Place}:{Secret}";

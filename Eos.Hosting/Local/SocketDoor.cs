@@ -77,7 +77,7 @@ public sealed class SocketDoor : IAsyncDisposable
         try
         {
             if (new FileInfo(path) is { Exists: true, Length: > 0 })
-                throw new IOException("a file that is not a socket has this name");
+                throw new IOException("the path exists and is not a socket");
             File.Delete(path); // Left by an earlier run; the data folder's lock excludes a second node.
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, Everybody);
@@ -88,7 +88,7 @@ public sealed class SocketDoor : IAsyncDisposable
             when (e is SocketException or IOException or UnauthorizedAccessException or ArgumentException)
         {
             listener.Dispose();
-            system.Log.Warning("no Unix socket at {0}: {1}", path, e.Message);
+            system.Log.Warning("cannot open the Unix socket at {0}: {1}", path, e.Message);
             return null;
         }
     }
@@ -115,10 +115,10 @@ public sealed class SocketDoor : IAsyncDisposable
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             if (!_ended.IsCancellationRequested)
-                _system.Log.Warning("the Unix socket at {0} has ended: {1}", Path, e.Message);
+                _system.Log.Warning("the Unix socket at {0} stopped listening: {1}", Path, e.Message);
         }
 
-        void Warn(string text) => _system.Log.Warning("connections at {0} are not accepted: {1}", Path, text);
+        void Warn(string text) => _system.Log.Warning("cannot accept connections at {0}: {1}", Path, text);
     }
 
     private async Task ServeAsync(Socket socket)

@@ -159,7 +159,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         }
         catch (AskTimeoutException)
         {
-            throw new EosException(Errno.TryAgain, "the metadata store has not answered in time: see 'eos qdb ls'");
+            throw new EosException(Errno.TryAgain, "the metadata store did not respond in time: see 'eos qdb ls'");
         }
     }
 }

@@ -73,5 +73,5 @@ internal sealed class GroupRows(KvClient client)
             : throw Unanswered();
 
     private static EosException Unanswered() =>
-        new(Errno.TryAgain, "the metadata store does not answer; it is not known whether anything has changed");
+        new(Errno.TryAgain, "the metadata store does not respond; it is not known whether anything has changed");
 }

@@ -44,7 +44,7 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
             Uri.CheckHostName(host) == UriHostNameType.Unknown
             || !ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out _)
         )
-            throw new EosException(Errno.Invalid, $"'{member}' is no host:port");
+            throw new EosException(Errno.Invalid, $"'{member}' is not a valid host:port");
         if (now.Voters.Contains(member))
             return $"{member} votes already";
         if (!staysObserver)
@@ -58,9 +58,9 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
     {
         var now = status.Membership;
         if (!now.Knows(member))
-            throw new EosException(Errno.NoEntry, $"'{member}' is no member of the metadata store: see 'eos qdb ls'");
+            throw new EosException(Errno.NoEntry, $"'{member}' is not a member of the metadata store: see 'eos qdb ls'");
         if (member == status.Identity.Self && verb != "promote")
-            throw new EosException(Errno.Busy, $"{member} leads: run 'eos qdb lead' with another member first");
+            throw new EosException(Errno.Busy, $"{member} is the leader: run 'eos qdb lead' with another member first");
         var (change, isDue, text) = verb switch
         {
             "promote" => (Change.Promote, !now.Voters.Contains(member), "votes"),
@@ -87,7 +87,7 @@ internal sealed class MemberOrders(NodeNames names, GroupMembers members)
                 return Say($"{names.Self.Place} leads");
             await timer.WaitForNextTickAsync();
         }
-        throw new EosException(Errno.TimedOut, $"{names.Self.Place} has not taken the lead: see 'eos qdb ls'");
+        throw new EosException(Errno.TimedOut, $"{names.Self.Place} did not become the leader in time: see 'eos qdb ls'");
     }
 
     private Answer List(

@@ -32,15 +32,15 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
     /// <summary>This process owns the data folder, so only an earlier incarnation can hold the log.</summary>
     private Task<QdbMember.Started> StartAsync() =>
         QdbMember.StartAsync(system, folder.Qdb, info, OnStopped, inUse =>
-            system.Log.Info("waits for the incarnation before, which still writes its state: {0}", inUse.What)
+            system.Log.Info("waiting for the previous incarnation to finish writing its state: {0}", inUse.What)
         );
 
     private void OnStopped(Exception reason)
     {
-        system.Log.Error(reason, "the member of the group has stopped itself");
+        system.Log.Error(reason, "the metadata store member has stopped itself");
         if (reason is not MemberDamagedException)
             return;
-        system.Log.Warning("the node restarts to repair its member of the group");
+        system.Log.Warning("restarting the node to repair its metadata store member");
         _ = CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
@@ -54,7 +54,7 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
             return false;
 
         system.Log.Error("{0}", damage.Message);
-        system.Log.Warning("waits until a majority of the other members has removed this one, to add it again");
+        system.Log.Warning("waiting for a majority of the other members to remove this member, so that it can be added again");
         var group = KvGroup.Get(system);
         group.Serve(null, others);
         var requests = new RejoinRequests(new GroupRows(group.Client));

@@ -18,7 +18,7 @@ internal sealed class NodeNames(NodeRoster roster)
 
     /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public async Task<RosterState> ReadAsync() =>
-        await roster.ReadAsync() ?? throw new EosException(Errno.TryAgain, "the metadata store does not answer");
+        await roster.ReadAsync() ?? throw new EosException(Errno.TryAgain, "the metadata store does not respond");
 
     /// <exception cref="EosException">EINVAL: the name also matches other nodes.</exception>
     public async Task<bool> IsSelfAsync(string text) =>
@@ -46,7 +46,7 @@ internal sealed class NodeNames(NodeRoster roster)
             [var one] => one,
             var some => throw new EosException(
                 Errno.Invalid,
-                $"'{text}' may mean {string.Join(" or ", some.Select(info => info.Place))}: write one of these"
+                $"'{text}' may mean {string.Join(" or ", some.Select(info => info.Place))}: specify one of them"
             ),
         };
 }

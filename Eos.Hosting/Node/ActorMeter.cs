@@ -17,13 +17,13 @@ internal sealed class ActorMeter : IDisposable
             "akka.mailbox.messages",
             () => Measure(c => c.Messages),
             "{message}",
-            "Messages that wait in all mailboxes."
+            "Messages waiting in all mailboxes."
         );
         _meter.CreateObservableGauge(
             "akka.mailbox.longest",
             () => Measure(c => c.Longest),
             "{message}",
-            "Messages that wait in the fullest mailbox."
+            "Messages waiting in the fullest mailbox."
         );
     }
 

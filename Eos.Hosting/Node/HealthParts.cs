@@ -23,7 +23,7 @@ internal static class HealthParts
         if (member.Health.Trouble.Length > 0)
             return member.Health.Trouble;
         if (member.Membership.Voters.IsEmpty)
-            return "waits to be added";
+            return "waiting to be added";
         return member.Leadership.Leader is { } leader
             ? $"{member.Leadership.Role}, leader {leader}".ToLowerInvariant()
             : "no leader";

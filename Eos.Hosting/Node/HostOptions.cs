@@ -142,7 +142,7 @@ public sealed record HostOptions(
         if (data.Length == 0)
             throw new ConfigurationException("--data is missing");
         if (options.Token is not null && options.Members.Count > 0)
-            throw new ConfigurationException("--join brings the members: leave --member out");
+            throw new ConfigurationException("--member cannot be combined with --join, which supplies the members");
         return options;
     }
 
@@ -168,7 +168,7 @@ public sealed record HostOptions(
     {
         var roles = text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (roles.Length == 0)
-            throw new ConfigurationException("a node needs a role");
+            throw new ConfigurationException("a node needs at least one role");
         return roles.FirstOrDefault(role => !KnownRoles.Contains(role)) is { } unknown
             ? throw new ConfigurationException(
                 $"there is no role '{unknown}'; roles are {string.Join(", ", KnownRoles)}"

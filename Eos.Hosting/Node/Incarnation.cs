@@ -126,7 +126,7 @@ internal sealed class Incarnation
         catch (Exception e)
             when (_ended.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
         {
-            _system.Log.Info("this incarnation ends while it comes up: {0}", e.Message);
+            _system.Log.Info("this incarnation is shutting down during startup: {0}", e.Message);
         }
     }
 

@@ -112,9 +112,9 @@ public sealed class Node(HostOptions options, DataFolder folder)
         catch (Exception e)
         {
             if (e is Kernel.EosException or ConfigurationException or IOException)
-                system.Log.Error("the node did not come up: {0}", e.Message);
+                system.Log.Error("the node failed to start: {0}", e.Message);
             else
-                system.Log.Error(e, "the node did not come up");
+                system.Log.Error(e, "the node failed to start");
             if (!_cameUp || e is Kv.StateRefused { IsDamage: true } or Raft.RaftLogRefused { IsDamage: true })
                 _failed.TrySetException(e);
             await system.Terminate();
@@ -159,7 +159,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                system.Log.Warning("the status of the node can not be written yet: {0}", e.Message);
+                system.Log.Warning("cannot write the node's status file, will try again: {0}", e.Message);
                 _ = SayLaterAsync(turn, system, incarnation);
             }
 

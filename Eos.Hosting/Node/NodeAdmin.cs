@@ -123,7 +123,7 @@ internal sealed class NodeAdmin
             catch (Exception e)
                 when (e is EosException or IOException or UnauthorizedAccessException or ConfigurationException)
             {
-                _parts.System.Log.Debug("the administration of the node tries again: {0}", e.Message);
+                _parts.System.Log.Debug("a periodic admin task failed, will try again: {0}", e.Message);
             }
         } while (await timer.WaitForNextTickAsync() && !_ended.IsCancellationRequested);
     }
@@ -153,7 +153,7 @@ internal sealed class NodeAdmin
                 await AddAsync(disks, DiskPaths.Normalize(order.Argument(1))),
             ("node", "token") when order.IsFirst => TakesJoins
                 ? await TokenAsync([], order.Option("host"))
-                : throw new EosException(Errno.NotSupported, "a token needs a node with an HTTP port"),
+                : throw new EosException(Errno.NotSupported, "only a node with an HTTP port can issue a join token"),
             ("node", "replace") when order.IsFirst => await ReplaceAsync(order.Argument(0)),
             ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
             ("backup", _) when _backups is not null && await IsForBackupAsync(order) => await _backups.RunAsync(order),
@@ -179,7 +179,7 @@ internal sealed class NodeAdmin
     private async Task<Answer> TokenAsync(IEnumerable<string> before, string host = "")
     {
         if (host.Length > 0 && Uri.CheckHostName(host) != UriHostNameType.Dns)
-            throw new EosException(Errno.Invalid, $"'{host}' is no DNS name");
+            throw new EosException(Errno.Invalid, $"'{host}' is not a valid DNS name");
         var invitation = await InviteAsync();
         var port = invitation.Place[invitation.Place.LastIndexOf(':')..];
         var token = $"{(host.Length == 0 ? invitation : invitation with { Place = host + port })}";
@@ -194,7 +194,7 @@ internal sealed class NodeAdmin
         var node = NodeNames.Find(await _names.ReadAsync(), arg)
             ?? throw new EosException(Errno.NoEntry, $"there is no node '{arg}'");
         if (await _names.KeepsRunningAsync(node))
-            throw new EosException(Errno.Busy, $"{node.Name} runs: only a node that is stopped or lost is replaced");
+            throw new EosException(Errno.Busy, $"{node.Name} is running: only a node that is stopped or lost can be replaced");
 
         var lines = new List<string>();
         await _members.WithdrawAsync(node.Place);

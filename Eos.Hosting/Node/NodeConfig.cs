@@ -83,9 +83,7 @@ public static class NodeConfig
         );
         if (elsewhere is null)
             return null;
-        return $"other machines can't reach this node, which listens as {settings.Host}, and {elsewhere} is a "
-            + "member of "
-            + $"its group: set {HostKey} to the name by which they reach it";
+        return $"other machines can't reach this node, which listens as {settings.Host}, but {elsewhere} is a member of its metadata store: set {HostKey} to a name that they can reach";
     }
 
     /// <summary>
@@ -102,8 +100,7 @@ public static class NodeConfig
             return;
         throw new EosException(
             Errno.NotSupported,
-            $"an earlier version of Eos runs at {string.Join(", ", earlier)}, which this version can not "
-                + "work with: stop all nodes, then start them with one version. Nothing was changed"
+            $"an earlier version of Eos runs at {string.Join(", ", earlier)} and is incompatible with this one: stop all nodes, then start them with the same version. Nothing was changed"
         );
     }
 
@@ -122,7 +119,7 @@ public static class NodeConfig
         var alias = RenamedSettings.FormerName(key) is { } former ? $"\n{former} = {text}" : "";
         return key.Split('.').All(part => part.Length > 0 && part.All(c => char.IsLetterOrDigit(c) || c is '-' or '_'))
             ? ConfigurationFactory.ParseString($"{key} = {text}{alias}")
-            : throw new ConfigurationException($"--set: '{key}' is no key");
+            : throw new ConfigurationException($"--set: '{key}' is not a valid key");
     }
 
     private static string Quoted(string text) => SettingsFile.Quote(text);

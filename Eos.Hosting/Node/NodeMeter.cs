@@ -14,13 +14,13 @@ internal sealed class NodeMeter : IDisposable
     /// <param name="member">Returns the member's status, or null if the node has no member.</param>
     public NodeMeter(Config config, Func<MemberStatus?> member)
     {
-        Gauge("eos_qdb_has_leader", "1: this member knows a leader", status =>
+        Gauge("eos_qdb_has_leader", "1 if this member knows a leader", status =>
             status.Leadership.Leader is null ? 0 : 1
         );
-        Gauge("eos_qdb_is_leader", "1: this member leads", status => Leads(status) ? 1 : 0);
-        Gauge("eos_qdb_voters", "Members that vote", status => status.Membership.Voters.Count);
-        Gauge("eos_qdb_voters_current", "Voters that are up to date; only the leader says it", CurrentVoters);
-        Gauge("eos_qdb_trouble", "1: this member's disk refuses, or the member has stopped", status =>
+        Gauge("eos_qdb_is_leader", "1 if this member is the leader", status => Leads(status) ? 1 : 0);
+        Gauge("eos_qdb_voters", "Number of voting members", status => status.Membership.Voters.Count);
+        Gauge("eos_qdb_voters_current", "Voters that are up to date; reported only by the leader", CurrentVoters);
+        Gauge("eos_qdb_trouble", "1 if this member has a disk error or has stopped", status =>
             status.Health.Trouble.Length + status.Health.Stopped.Length > 0 ? 1 : 0
         );
 
@@ -33,7 +33,7 @@ internal sealed class NodeMeter : IDisposable
         _meter.CreateObservableGauge(
             "eos_certificate_expiry_seconds",
             () => expiries.AsEnumerable(),
-            description: "When the certificate of a port expires, since 1970"
+            description: "Expiry time of a port's certificate, in seconds since 1970"
         );
 
         void Gauge(string name, string description, Func<MemberStatus, int> read) =>

@@ -101,7 +101,7 @@ internal sealed class NodeRuntime(
                 CommandService.RunAsync(caller, args, endpoint, output, errors, cancel)
         );
         if (endpoints.TlsPort != 0)
-            system.Log.Info("the namespace is served by HTTPS at port {0}", endpoints.TlsPort);
+            system.Log.Info("serving the namespace over HTTPS on port {0}", endpoints.TlsPort);
         Ports = new NodePorts(Cluster.Get(system).SelfAddress.Port ?? 0, endpoints.MgmPort, endpoints.FstPort, 0)
         {
             Root = endpoints.RootPort,
@@ -227,7 +227,7 @@ internal sealed class NodeRuntime(
     private void WarnIfMoved(int wanted, int port)
     {
         if (wanted != 0 && port != 0 && port != wanted)
-            system.Log.Warning("another process has port {0}: root:// is served at port {1}", wanted, port);
+            system.Log.Warning("port {0} is in use by another process: root:// is served at port {1}", wanted, port);
     }
 
     private Settings Section(string path) => new(config, path);

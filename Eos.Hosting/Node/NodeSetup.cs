@@ -62,7 +62,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
                 && other != kept
             )
                 throw new ConfigurationException(
-                    $"{key} is '{other}', but the node in {data} has '{kept}', which does not change"
+                    $"{key} is '{other}', but the node in {data} has '{kept}', which cannot be changed"
                 );
     }
 
@@ -75,19 +75,19 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         if (joins && !isNew && !options.Rejoins)
             throw new EosException(
                 Errno.Exists,
-                $"a node has run in {folder.Path}: --join takes a new folder, or use --rejoin"
+                $"a node has already run in {folder.Path}: use --join with a new folder, or use --rejoin"
             );
         if (!joins)
             CheckIdentity(_given, record, folder.Path);
         if (!isNew && options.Shorthands.ContainsKey(PermissionsKey) && !record.Settings.ContainsKey(PermissionsKey))
             throw new ConfigurationException(
-                "--posix is for a new instance: switch a tree with 'eos permissions posix PATH'"
+                "--posix applies only to a new instance: switch an existing tree with 'eos permissions posix PATH'"
             );
         NodeConfig.Listening(NodeConfig.Remembered(options));
 
         var disks = NewDisks(options, record);
         if (!disks.IsEmpty && !options.Roles.Contains(EosNode.Fst))
-            throw new ConfigurationException("only a node with the role fst has disks");
+            throw new ConfigurationException("only a node with the role fst can have disks");
         foreach (var disk in disks)
             DiskPaths.Check(
                 disk,
@@ -138,9 +138,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     {
         if (FolderFiles.LastPlace(folder.Path) is { } place && NodeNames.HostOf(place) != host)
             throw new ConfigurationException(
-                $"--host is '{host}', but the node in {folder.Path} is known as {place}, which does not change: "
-                    + $"for a single node, run 'eos restore {folder.Qdb}/main --data {folder.Path} --cluster NEW-ID "
-                    + $"--host {host}'"
+                $"--host is '{host}', but the node in {folder.Path} is known as {place}, which cannot be changed: for a single node, run 'eos restore {folder.Qdb}/main --data {folder.Path} --cluster NEW-ID --host {host}'"
             );
     }
 
@@ -224,8 +222,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         foreach (var key in Identity.Where(key => _given.HasPath(key) && grant.Settings.ContainsKey(key)))
             if (_given.GetString(key) != grant.Settings[key])
                 throw new ConfigurationException(
-                    $"{key} is '{_given.GetString(key)}' here, but '{grant.Settings[key]}' in the instance: "
-                        + "remove that setting, and use the same token again"
+                    $"{key} is '{_given.GetString(key)}' on this node, but '{grant.Settings[key]}' in the instance: remove that setting, and use the same token again"
                 );
 
         FolderFiles.PutMemberAside(folder);

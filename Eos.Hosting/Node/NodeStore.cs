@@ -53,8 +53,7 @@ internal sealed class NodeStore
         if (foundsAlone && HasBeenUsed && !(Directory.Exists(files) && Directory.EnumerateFiles(files).Any()))
             throw Refusal(
                 $"{Empty}: {files} is missing",
-                "If other members have the metadata, run 'eos qdb rm' for this node and 'eos node token' there, and "
-                    + "'eos server --rejoin TOKEN' here. Otherwise stop all nodes"
+                "If other members have the metadata, run 'eos qdb rm' for this node and 'eos node token' on one of them, then 'eos server --rejoin TOKEN' here. Otherwise stop all nodes"
             );
     }
 
@@ -64,7 +63,7 @@ internal sealed class NodeStore
         if (!HasBeenUsed)
             return;
         if (await StoreCheck.RetryAsync(FindProblemAsync, cancel) is { } problem)
-            throw Refusal(problem, "Stop all nodes, move the folder qdb of the first one away");
+            throw Refusal(problem, "Stop all nodes, move the qdb folder of the first node aside");
         if (await StoreCheck.RetryAsync(PauseDeletionIfRolledBackAsync, cancel))
             _system.Log.Warning(
                 "the metadata store is older than this node's disks: run 'eos ns salvage', then 'eos service release'"
@@ -94,7 +93,7 @@ internal sealed class NodeStore
         )
             return Empty;
         return await StoreCheck.AreForeignAsync(_rows, _ownDisks)
-            ? "the metadata store is that of another instance"
+            ? "the metadata store belongs to another instance"
             : null;
     }
 
@@ -114,7 +113,7 @@ internal sealed class NodeStore
         var disks = _allDisks.Count > 0 ? $" with the disks {string.Join(", ", _allDisks)}" : "";
         var backup = DiskBackups.FindNewest(_allDisks) is { } newest
             ? $"The newest backup on these disks is {newest}; prefer a newer one if you keep backups in a folder"
-            : $"This node sees no backup: look in {DiskBackups.FolderName} on the other data disks";
+            : $"This node found no backup: check {DiskBackups.FolderName} on the other data disks";
         return new EosException(
             Errno.NoDevice,
             $"{problem}, but this node has served an instance{disks}. No file was changed. {firstStep}, and run "

@@ -42,7 +42,7 @@ public static class RemotingPort
             if (waited >= patience)
                 throw new EosException(
                     Errno.Busy,
-                    $"port {port}, by which other nodes know this one, is in use by another process ({Key})"
+                    $"the node's remoting port {port} is in use by another process ({Key})"
                 );
             await timer.WaitForNextTickAsync();
         }

@@ -19,6 +19,6 @@ internal sealed record TraceSettings(Uri? Endpoint, double Ratio)
             return new(null, ratio);
         return Uri.TryCreate(text, UriKind.Absolute, out var endpoint) && endpoint.Scheme is "http" or "https"
             ? new(endpoint, ratio)
-            : throw new ConfigurationException($"eos.traces.endpoint is '{text}': a URL with http:// or https://");
+            : throw new ConfigurationException($"eos.traces.endpoint must be an http:// or https:// URL, but is '{text}'");
     }
 }

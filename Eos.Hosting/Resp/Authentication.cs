@@ -25,7 +25,7 @@ internal sealed class Password
             return;
         if (text.Length < Least)
             throw new ConfigurationException(
-                $"the password of eos.resp has {text.Length} characters: at least {Least}"
+                $"the eos.resp password must have at least {Least} characters, but has {text.Length}"
             );
         _secret = Encoding.UTF8.GetBytes(text);
     }
@@ -56,13 +56,13 @@ internal sealed class Password
         {
             if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path) != UnixFileMode.UserRead)
                 throw new ConfigurationException(
-                    $"{path} must be readable by its owner only and writable by nobody: chmod 0400"
+                    $"{path} must be read-only and readable only by its owner: run chmod 0400"
                 );
             return File.ReadAllText(path).Trim();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"the password file of eos.resp can't be read: {e.Message}", e);
+            throw new ConfigurationException($"the eos.resp password file cannot be read: {e.Message}", e);
         }
     }
 }

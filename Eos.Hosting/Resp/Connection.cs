@@ -266,7 +266,7 @@ internal sealed class Connection
         catch (Exception e)
         {
             if (e is not (OperationCanceledException or TimeoutException or IOException or InvalidOperationException))
-                _server.Report(e, "a connection failed");
+                _server.Report(e, "a Redis connection failed");
             Abort();
         }
     }

@@ -41,7 +41,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
             "raft-set-fsync-policy" => Task.FromResult(
                 r.Is(1, "always")
                     ? Reply.Ok
-                    : Reply.Err("every entry is synced before it is acknowledged: the only policy is 'always'")
+                    : Reply.Err("the only supported policy is 'always': every entry is synced before it is acknowledged")
             ),
             "quarkdb-version" => VersionAsync(cancel),
             "quarkdb-info" => NodeAsync(cancel),
@@ -132,7 +132,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
             case NotDone no:
                 return Reply.Err(no.Why == "not leading" ? "not a leader" : no.Why); // Admin tools expect this text.
             case var other:
-                throw new InvalidOperationException($"the member answered {other.GetType().Name}");
+                throw new InvalidOperationException($"unexpected response {other.GetType().Name} from the Raft member");
         }
     }
 
@@ -235,7 +235,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
     {
         var folder = r.Text(1);
         if (!Path.IsPathRooted(folder))
-            return Reply.Err($"the folder of a checkpoint is named from the root: {folder}");
+            return Reply.Err($"the checkpoint folder must be an absolute path: {folder}");
         var trouble = await Upkeep<string?>(done => state.Checkpoint(folder, (_, trouble) => done(trouble)), cancel)
             .ConfigureAwait(false);
         return trouble is null ? Reply.Ok : Reply.Err(trouble);

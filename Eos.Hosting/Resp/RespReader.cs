@@ -155,7 +155,7 @@ public sealed class RespReader(RespLimits limits)
         _refusal ??=
             length > Limits.BulkBytes ? $"an argument has {length} bytes, the limit is {Limits.BulkBytes}"
             : _commandBytes > Limits.CommandBytes
-                ? $"the arguments have {_commandBytes} bytes or more, the limit is {Limits.CommandBytes}"
+                ? $"the arguments total at least {_commandBytes} bytes, the limit is {Limits.CommandBytes}"
             : null;
         _bulkLength = (int)length;
         _bulkFilled = 0;

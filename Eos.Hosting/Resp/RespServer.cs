@@ -182,7 +182,7 @@ public sealed class RespServer : IAsyncDisposable
         }
         catch (Exception e)
         {
-            Report(e, "the Redis port takes no more connections");
+            Report(e, "the Redis endpoint has stopped accepting connections");
         }
     }
 
@@ -216,7 +216,7 @@ public sealed class RespServer : IAsyncDisposable
         }
         catch (Exception e)
         {
-            Report(e, "a connection failed");
+            Report(e, "a Redis connection failed");
         }
         finally
         {
@@ -270,8 +270,7 @@ public sealed class RespServer : IAsyncDisposable
     private string? Refuse(EndPoint? remote, ConnectionBudget.Lease lease) =>
         _connections.Count >= Settings.MaxClients || lease.Refusal is not null ? "ERR max number of clients reached"
         : !Password.Serves(remote)
-            ? "DENIED this node has no password (eos.resp.password) and serves clients on its own machine only "
-                + "(eos.resp.open)"
+            ? "DENIED this node has no password (eos.resp.password), so it accepts only local clients (eos.resp.open)"
         : null;
 
     /// <summary>Periodically disconnects idle clients, and all subscribers if this member is not the leader.</summary>

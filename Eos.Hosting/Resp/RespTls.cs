@@ -54,12 +54,12 @@ internal sealed class RespTls
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
             throw new ConfigurationException(
-                $"the certificate of eos.resp can't be read from {settings.CertificatePath}: {e.Message}",
+                $"the eos.resp certificate cannot be read from {settings.CertificatePath}: {e.Message}",
                 e
             );
         }
         var own = all.FirstOrDefault(c => c.HasPrivateKey)
-            ?? throw new ConfigurationException($"{settings.CertificatePath} holds no certificate with a private key");
+            ?? throw new ConfigurationException($"{settings.CertificatePath} contains no certificate with a private key");
         _options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own, all, offline: true),

@@ -134,7 +134,7 @@ internal static class ServerCommands
         if (r.Is(1, "get") && r.Count >= 3)
             return ConfigGet(session, r);
         if (r.Is(1, "set"))
-            return Session.Error("ERR CONFIG SET failed: settings are in the node's configuration file");
+            return Session.Error("ERR CONFIG SET failed: change settings in the node's configuration file");
         return Session.Error($"ERR unknown subcommand '{r.Text(1)}'. Try CONFIG HELP.");
     }
 

@@ -170,9 +170,9 @@ internal sealed class Session(RespServer server, Connection connection, long id,
         var bytes = names.Sum(SizeOf);
         var max = server.Settings.ChannelBytes;
         if (_channelBytes + bytes > max)
-            return $"ERR too many channels: their names take at most {max} bytes";
+            return $"ERR too many channels: their names may use at most {max} bytes";
         if (!Keep(bytes))
-            return "ERR too many channels: those of all clients take what eos.resp.backlog-total allows";
+            return "ERR too many channels: all clients together have reached the limit set by eos.resp.backlog-total";
         _channelBytes += bytes;
         return null;
     }

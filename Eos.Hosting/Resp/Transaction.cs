@@ -50,7 +50,7 @@ internal sealed class Transaction(Session session)
             return Spoilt($"ERR transaction too large: at most {max} bytes");
         if (!session.Keep(bytes))
             return Spoilt(
-                "ERR transaction too large: the transactions of all clients take what eos.resp.backlog-total allows"
+                "ERR transaction too large: all clients together have reached the limit set by eos.resp.backlog-total"
             );
         _bytes += bytes;
         _writes |= data.Access == Access.Write;
@@ -100,7 +100,7 @@ internal sealed class Transaction(Session session)
     {
         session.Transaction?.Spoil();
         return Session.Error(
-            $"ERR {request.Text(0).ToUpperInvariant()} is not supported: transactions run as one, without conditions"
+            $"ERR {request.Text(0).ToUpperInvariant()} is not supported: transactions run atomically and cannot be conditional"
         );
     }
 }

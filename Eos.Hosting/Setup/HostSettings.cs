@@ -82,12 +82,11 @@ public sealed record HostSettings(
         var first = FirstOf(node);
         if (count > 1 && first > FilesystemStep)
             throw new ConfigurationException(
-                $"eos.node.filesystem-step is {FilesystemStep}: smaller than the number {first} of the node's "
-                    + "first filesystem"
+                $"eos.node.filesystem-step is {FilesystemStep}, which is smaller than the id {first} of the node's first filesystem"
             );
         if (first + (long)FilesystemStep * (count - 1) > MaxFilesystems)
             throw new ConfigurationException(
-                $"eos.fst.filesystems is {count}: their numbers go beyond {MaxFilesystems}"
+                $"eos.fst.filesystems is {count}, so the filesystem ids would exceed {MaxFilesystems}"
             );
         return [.. Enumerable.Range(0, count).Select(n => first + (uint)(n * FilesystemStep))];
     }

@@ -20,7 +20,7 @@ internal static class NodeAddresses
         if (bind.Length > 0)
             return IPAddress.TryParse(bind, out var given) && IsLocal(given)
                 ? (bind, bind)
-                : throw new ConfigurationException($"{BindKey} is '{bind}', which is no address of this machine");
+                : throw new ConfigurationException($"{BindKey} is '{bind}', which is not an address of this machine");
         var addresses = Resolve(host);
         var all =
             Socket.OSSupportsIPv6

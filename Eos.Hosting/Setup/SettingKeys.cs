@@ -49,7 +49,7 @@ internal static class SettingKeys
             {
                 Kind.List => $"{key} takes a list, such as [\"a\", \"b\"]",
                 Kind.Section => $"{key} is a section, and takes no value",
-                _ => $"{key} takes one value, no list or section",
+                _ => $"{key} takes one value, not a list or section",
             };
     }
 

@@ -45,9 +45,9 @@ internal sealed partial class SettingsFile
         catch (Exception e) // The parser throws various exception types.
         {
             var hint = e.Message.Contains("substitution", StringComparison.OrdinalIgnoreCase)
-                ? "; it is neither a variable of the environment nor a key of the file"
+                ? "; it is neither an environment variable nor a key in the file"
                 : "; a value with any of : = # $ ! ? @ * & + needs double quotes";
-            throw new ConfigurationException($"{path} can't be read: {e.Message.ReplaceLineEndings(" ")}{hint}", e);
+            throw new ConfigurationException($"{path} cannot be read: {e.Message.ReplaceLineEndings(" ")}{hint}", e);
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class SettingsFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"the configuration file can't be read: {e.Message}", e);
+            throw new ConfigurationException($"the configuration file cannot be read: {e.Message}", e);
         }
     }
 
@@ -92,9 +92,9 @@ internal sealed partial class SettingsFile
         else if (next == 'i' && IsAtKey() && Include().Match(_text, _at) is { Success: true } include)
             Insert(include);
         else if (CurlyQuotes.Contains(next) || (next == '\'' && IsAtValue()))
-            throw Mistake($"{next} is no quote here: write a straight \"", _at);
+            throw Mistake($"{next} is not a valid quote: use a straight \"", _at);
         else if (char.IsControl(next) && !char.IsWhiteSpace(next))
-            throw Mistake("this is no text: it has control characters", _at);
+            throw Mistake("this is not a text file: it contains control characters", _at);
         else
             CopyPlain(next);
     }
@@ -102,7 +102,7 @@ internal sealed partial class SettingsFile
     private void CopyPlain(char next)
     {
         if (next is '=' or ':' && NoValue().IsMatch(_text, _at + 1))
-            throw Mistake($"{Field} has no value: write \"\" for an empty one", _at);
+            throw Mistake($"{Field} has no value: write \"\" for an empty value", _at);
         // Replace the comma, because the parser drops whatever follows a block and a comma.
         if (next == ',' && !(_open.TryPeek(out var around) && around.Bracket == '['))
             next = '\n';
@@ -119,7 +119,7 @@ internal sealed partial class SettingsFile
     private void Close(char bracket)
     {
         if (!_open.TryPop(out var open))
-            throw Mistake($"this '{bracket}' closes nothing", _at);
+            throw Mistake($"this '{bracket}' has no matching opening bracket", _at);
         if ((open.Bracket == '{') != (bracket == '}'))
             throw Mistake($"this '{open.Bracket}' is never closed", open.At);
     }
@@ -128,7 +128,7 @@ internal sealed partial class SettingsFile
     {
         var quoted = Quoted().Match(_text, _at);
         if (!quoted.Success)
-            throw Mistake("this quote is not closed in its line, by a straight \"", _at);
+            throw Mistake("this quote is not closed by a straight \" on the same line", _at);
         _output.Append(quoted.Value);
         _at += quoted.Length;
     }
@@ -152,9 +152,9 @@ internal sealed partial class SettingsFile
     {
         var path = Path.GetFullPath(include.Groups["path"].Value, Path.GetDirectoryName(Path.GetFullPath(_path))!);
         if (_depth == DeepestInclude)
-            throw Mistake("files include each other without end", _at);
+            throw Mistake("includes are nested too deeply; check whether files include each other", _at);
         if (!File.Exists(path))
-            throw Mistake($"there is no file {path} to include", _at);
+            throw Mistake($"the included file {path} does not exist", _at);
         var text = new SettingsFile(path, _depth + 1, _variable).Expand().Trim();
         _output.Append(text is ['{', .., '}'] ? text[1..^1] : text).Append('\n');
         _at += include.Length;

@@ -34,14 +34,14 @@ internal sealed class BoundConnection(
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(closed, cancel);
         if (!await _arrived.WaitAsync(timeout, either.Token))
-            throw new InvalidDataException("no bytes come by the bound connection");
+            throw new InvalidDataException("timed out waiting for write data on the bound connection");
         try
         {
             return await read(reader);
         }
         catch (ObjectDisposedException) when (closed.IsCancellationRequested)
         {
-            throw new InvalidDataException("the bound connection has ended");
+            throw new InvalidDataException("the bound connection was closed");
         }
         finally
         {

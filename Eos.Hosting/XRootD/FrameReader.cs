@@ -23,7 +23,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
     /// <summary>Switches to the TLS stream of the same connection.</summary>
     /// <exception cref="InvalidDataException">Unread plaintext remains, and must not be trusted.</exception>
     public void Continue(Stream secure) =>
-        _source = _unread.IsEmpty ? secure : throw new InvalidDataException("bytes before the handshake of TLS");
+        _source = _unread.IsEmpty ? secure : throw new InvalidDataException("received unexpected data before the TLS handshake");
 
     /// <summary>Reads the next request. Returns null if the client has closed the connection.</summary>
     /// <exception cref="InvalidDataException">The request is truncated, or its length is invalid.</exception>
@@ -36,11 +36,11 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
         if (Checkpoints.Wraps(request))
             await ReadBytesAsync(head);
         if (request.PayloadLength < 0)
-            throw new InvalidDataException($"a payload of {request.PayloadLength} bytes");
+            throw new InvalidDataException($"invalid payload length {request.PayloadLength}");
         if (request.PayloadLength == 0 || BringsBytes(request.Code))
             return request;
         if (request.PayloadLength > MaxPayload)
-            throw new InvalidDataException($"{request.Code} with {request.PayloadLength} bytes");
+            throw new InvalidDataException($"the {request.Code} payload of {request.PayloadLength} bytes is too large");
         var payload = new byte[request.PayloadLength];
         await ReadBytesAsync(payload);
         return request with { Payload = payload };
@@ -59,7 +59,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
     public async ValueTask ReadBytesAsync(Memory<byte> into)
     {
         if (into.Length > 0 && !await FillAsync(into, timeout))
-            throw new InvalidDataException("the connection breaks off within a request");
+            throw new InvalidDataException("the connection was closed in the middle of a request");
     }
 
     /// <summary>Reads and discards a number of bytes.</summary>
@@ -102,7 +102,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
             if (read == 0)
                 return filled == 0
                     ? false
-                    : throw new InvalidDataException("the connection breaks off within a request");
+                    : throw new InvalidDataException("the connection was closed in the middle of a request");
             if (isLarge)
                 filled += read;
             else

@@ -40,14 +40,14 @@ internal sealed record Request(ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> P
     {
         var text = bytes.TrimEnd((byte)0);
         if (text.Contains((byte)0))
-            throw new EosException(Errno.Invalid, "there is a NUL within the text");
+            throw new EosException(Errno.Invalid, "the request text contains a NUL character");
         try
         {
             return StrictText.GetString(text);
         }
         catch (DecoderFallbackException)
         {
-            throw new EosException(Errno.Invalid, "the text is not UTF-8");
+            throw new EosException(Errno.Invalid, "the request text is not valid UTF-8");
         }
     }
 }

@@ -59,8 +59,8 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         }
         catch (Exception fault) when (fault is not (InvalidDataException or IOException or OperationCanceledException))
         {
-            port.Log.LogError(fault, "root:// {Code} has failed", request.Code);
-            return Reply.Error(RootError.Server, "an error of the server, which its log explains");
+            port.Log.LogError(fault, "root:// request {Code} failed", request.Code);
+            return Reply.Error(RootError.Server, "internal server error; see the server log");
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         catch (Exception e)
             when (e is InvalidDataException or IOException or OperationCanceledException or AuthenticationException)
         {
-            port.Log.LogDebug("root:// connection of {Client} ends: {Text}", _client, e.Message);
+            port.Log.LogDebug("root:// connection from {Client} closed: {Text}", _client, e.Message);
         }
         finally
         {
@@ -102,7 +102,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         var hands = new byte[HandshakeLength];
         await reader.ReadBytesAsync(hands);
         if (!hands.AsSpan().SequenceEqual(Handshake))
-            throw new InvalidDataException("this is no XRootD client");
+            throw new InvalidDataException("invalid XRootD handshake");
         await writer.SendAsync(0, VersionAnd(port.IsManager ? 0 : 1));
     }
 
@@ -130,8 +130,8 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         if (_requests is not { } requests)
         {
             // File data may follow the request, so the connection must be closed.
-            await writer.SendAsync(request.Stream, Reply.Error(RootError.InvalidRequest, "log in first"));
-            throw new InvalidDataException($"{request.Code} before the login");
+            await writer.SendAsync(request.Stream, Reply.Error(RootError.InvalidRequest, "not logged in"));
+            throw new InvalidDataException($"received {request.Code} before login");
         }
         await _room.WaitAsync(end.Token);
         if (FrameReader.BringsBytes(request.Code) || request.Code == RequestCode.WriteVector)
@@ -162,7 +162,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         catch (Exception e)
         {
             // The start of the next request is now unknown, so the connection must be closed.
-            taken.SetException(new InvalidDataException($"the bytes of {request.Code} were not taken: {e.Message}", e));
+            taken.SetException(new InvalidDataException($"failed to receive the data of {request.Code}: {e.Message}", e));
             throw;
         }
         taken.SetResult();
@@ -204,7 +204,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         catch (Exception e)
             when (e is OperationCanceledException or IOException or InvalidDataException or ObjectDisposedException)
         {
-            port.Log.LogDebug("nobody waits for the answer to {Code}: {Text}", request.Code, e.Message);
+            port.Log.LogDebug("response to {Code} was not sent: {Text}", request.Code, e.Message);
         }
         finally
         {
@@ -254,7 +254,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private Reply LogIn(Request request, ResponseWriter writer)
     {
         if (_session is not null)
-            return Reply.Error(RootError.InvalidRequest, "there is a login already");
+            return Reply.Error(RootError.InvalidRequest, "already logged in");
         _session = port.Open(_client, (IPEndPoint)socket.LocalEndPoint!, writer);
         _session.Ending.Register(Abort);
         var told = RootPath.ParseQuery(Encoding.UTF8.GetString(request.Payload.Span));
@@ -274,13 +274,13 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         byte[] answer = [.. _session.Id.ToByteArray(), .. Encoding.ASCII.GetBytes(ways)];
         return ways.Length > 0
             ? Reply.Ok(answer)
-            : Reply.Error(RootError.AuthenticationFailed, "no way of authentication is to be had here now");
+            : Reply.Error(RootError.AuthenticationFailed, "no authentication method is currently available on this connection");
     }
 
     private async Task<Reply?> AuthenticateAsync(Request request, CancellationToken cancel)
     {
         if (_session is null || _login is null || port.Authentications is not { } authentications)
-            return Reply.Error(RootError.InvalidRequest, "nobody has asked for a proof");
+            return Reply.Error(RootError.InvalidRequest, "unexpected authentication request");
         try
         {
             if (await authentications.CheckAsync(request.Payload, _login, cancel) is not { } client)
@@ -311,9 +311,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         if (lease.Refusal is { } refusal)
             return Reply.Error(RootError.Overloaded, refusal);
         if (port.IsManager || _session is not null || port.Find(IdOf(request)) is not { } session)
-            return Reply.Error(RootError.InvalidRequest, "there is no session to join");
+            return Reply.Error(RootError.InvalidRequest, "cannot bind: no such session");
         if (session.AddStream(bound) is not { } number)
-            return Reply.Error(RootError.Unsupported, "the session has enough connections");
+            return Reply.Error(RootError.Unsupported, "cannot bind: the session has too many connections");
         session.Ending.Register(Abort);
         end.Register(() => session.RemoveStream(number));
         _bound = bound;

@@ -58,7 +58,7 @@ internal sealed class RootListener
             // The listener is stopping.
         }
 
-        void Warn(string text) => _port.Log.LogWarning("root://: connections are not accepted: {Text}", text);
+        void Warn(string text) => _port.Log.LogWarning("root://: cannot accept connections: {Text}", text);
     }
 
     private void Admit(Socket socket)
@@ -66,7 +66,7 @@ internal sealed class RootListener
         var max = _port.Settings.MaxConnections;
         if (_connections.Count >= max)
         {
-            _port.Log.LogWarning("root://: more than {Most} connections, one is refused", max);
+            _port.Log.LogWarning("root://: rejected a connection because the limit of {Max} is reached", max);
             socket.Dispose();
             return;
         }
@@ -90,7 +90,7 @@ internal sealed class RootListener
         }
         catch (Exception fault)
         {
-            _port.Log.LogError(fault, "a connection of root:// has failed");
+            _port.Log.LogError(fault, "a root:// connection failed");
         }
         finally
         {

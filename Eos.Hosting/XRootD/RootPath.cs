@@ -38,9 +38,9 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
         var mark = text.IndexOf('?', StringComparison.Ordinal);
         var path = mark < 0 ? text : text[..mark];
         if (path.Length > MaxBytes)
-            throw new EosException(Errno.NameTooLong, $"a path may have {MaxBytes} bytes");
+            throw new EosException(Errno.NameTooLong, $"the path is longer than {MaxBytes} bytes");
         if (!path.StartsWith('/'))
-            throw new EosException(Errno.Invalid, "a path begins with a slash");
+            throw new EosException(Errno.Invalid, "the path must begin with a slash");
         var query = mark < 0 ? GatewayProtocol.NoOptions : ParseQuery(text[(mark + 1)..]);
         if (query.ContainsKey(EncodedKey))
             path = Decode(path);
@@ -57,7 +57,7 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
         var isMarked = encoded.StartsWith(EncodedMark, StringComparison.Ordinal);
         var path = Uri.UnescapeDataString(isMarked ? encoded[EncodedMark.Length..] : encoded);
         return path.Contains('\0', StringComparison.Ordinal)
-            ? throw new EosException(Errno.Invalid, "there is a NUL within the path")
+            ? throw new EosException(Errno.Invalid, "the path contains a NUL character")
             : path;
     }
 

@@ -41,8 +41,8 @@ internal sealed class RootPort(
     /// <summary>The error message for a client that connects without the required TLS.</summary>
     public string WhyTlsLacks =>
         tls is null
-            ? "this node moves contents by TLS only, and has no certificate for root:// (eos.http.ssl)"
-            : "this node moves contents by TLS only";
+            ? "this node requires TLS for file transfers, but has no certificate for root:// (eos.http.ssl)"
+            : "this node requires TLS for file transfers";
 
     public TimeSpan Timeout => timeout;
 

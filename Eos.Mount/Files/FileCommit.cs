@@ -205,7 +205,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
             : AppendMarks.Tell(now.Appends, (ulong)doubt.Offset, doubt.Mark, hasTicket ? parts.Mount : null)
                 ?? throw new EosException(
                     Errno.InputOutput,
-                    "too many appends have followed to tell whether this one is stored"
+                    "cannot determine whether the append was stored, because too many other appends followed"
                 );
 
     private async Task SendAsync(Doubt attempt, Func<Stream, Task> write, Func<Stream, Task> send)

@@ -156,7 +156,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
 
         if (Exceeds(_maxSize))
-            throw new EosException(Errno.QuotaExceeded, $"the quota leaves the file {_maxSize} bytes");
+            throw new EosException(Errno.QuotaExceeded, $"the quota limits the file to {_maxSize} bytes");
 
         bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() + KeptBytes > limit;
     }

@@ -159,7 +159,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         if (_areLost)
             throw new EosException(
                 Errno.InputOutput,
-                "its locks were not renewed in time, so it takes no changes until it is closed"
+                "the file's locks were not renewed in time; writes are rejected until it is closed"
             );
     }
 

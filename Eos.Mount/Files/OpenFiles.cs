@@ -126,7 +126,7 @@ internal sealed class OpenFiles(MountParts parts)
         if (file.Changes is not null && !file.Node.IsRemoved)
         {
             parts.Log(
-                $"{NodeTable.PathOf(file.Node)}: it is closed, and the changes that could not be stored are lost"
+                $"{NodeTable.PathOf(file.Node)}: the file was closed, and changes that could not be committed are lost"
             );
             parts.Channel.ExpireAttributes(file.Node.Id);
         }

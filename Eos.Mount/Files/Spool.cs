@@ -37,7 +37,7 @@ internal sealed class Spools(
 
     /// <summary>Returns the inherited spool file that a journal row refers to.</summary>
     public Spool Inherit(MessageKind id) =>
-        inherited.Remove(id, out var file) ? new Spool(this, id, file) : throw new KeyNotFoundException($"spool {id}");
+        inherited.Remove(id, out var file) ? new Spool(this, id, file) : throw new KeyNotFoundException($"spool file {id} was not inherited from the previous worker");
 
     /// <summary>Frees the inherited spool files that no journal row refers to.</summary>
     public void FreeInherited()
@@ -75,7 +75,7 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
         }
         catch (ArgumentOutOfRangeException)
         {
-            throw new EosException(Errno.FileTooLarge, $"the spool can't have a byte at {offset}");
+            throw new EosException(Errno.FileTooLarge, $"offset {offset} exceeds the max size of a spool file");
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
         {
             read = RandomAccess.Read(Handle, into[done..], offset + done);
             if (read == 0)
-                throw new EndOfStreamException("a spool file has lost bytes");
+                throw new EndOfStreamException("unexpected end of a spool file");
         }
     }
 

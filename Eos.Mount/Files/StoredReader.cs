@@ -157,7 +157,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             throw new TransferFault(
                 server,
                 limit.IsCancellationRequested ? Errno.TimedOut : Errno.InputOutput,
-                $"the download broke off: {broken.Message}"
+                $"the download was interrupted: {broken.Message}"
             );
         }
     }

@@ -47,7 +47,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
     public void Initialize()
     {
         const uint backgroundRequests = 64 | (48 << 16);
-        using var request = Receive(null) ?? throw new EosException(Errno.NoDevice, "it was unmounted at once");
+        using var request = Receive(null) ?? throw new EosException(Errno.NoDevice, "the file system was unmounted before it was initialized");
         var readAhead = request.Skip(8).U32();
         var answer = new FuseAnswer().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
         request.Answer(answer.U32(backgroundRequests).U32(MaxWritten).U32(1).U32(256).Zeros(32));

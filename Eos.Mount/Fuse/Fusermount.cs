@@ -20,7 +20,7 @@ internal static class Fusermount
         if (Libc.TryDirectory(folder) == NotConnected && IsMounted(folder))
             await UnmountAsync(folder, isLazy: true);
         if (IsMounted(folder))
-            throw new EosException(Errno.Busy, $"{folder} is mounted already");
+            throw new EosException(Errno.Busy, $"{folder} is already mounted");
         if (Libc.TryDirectory(folder) is not Errno.None and var why)
             throw new EosException(why, $"{folder}: {why.Text()}");
 
@@ -36,7 +36,7 @@ internal static class Fusermount
             }
 
             return Libc.Receive(own)?.Descriptor
-                ?? throw new EosException(Errno.InputOutput, "fusermount3 has not handed over /dev/fuse");
+                ?? throw new EosException(Errno.InputOutput, "fusermount3 did not return a descriptor for /dev/fuse");
         }
     }
 
@@ -44,7 +44,7 @@ internal static class Fusermount
     public static Task UnmountAsync(string folder, bool isLazy) =>
         IsMounted(folder)
             ? RunAsync([isLazy ? "-uz" : "-u", "--", folder], null)
-            : throw new EosException(Errno.Invalid, $"{folder} is no mount of Eos");
+            : throw new EosException(Errno.Invalid, $"{folder} is not an Eos mount");
 
     /// <summary>Unmounts lazily and logs any error.</summary>
     public static async Task LeaveAsync(string folder, Action<string> log)

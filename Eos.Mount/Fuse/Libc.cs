@@ -42,7 +42,7 @@ internal static unsafe partial class Libc
     public static SafeFileHandle Adopt(int descriptor) =>
         Control(descriptor, SetDescriptorFlags, CloseOnExec) == 0
             ? new SafeFileHandle(descriptor, ownsHandle: true)
-            : throw new EosException(Errno.Invalid, $"the descriptor {descriptor} is not open");
+            : throw new EosException(Errno.Invalid, $"descriptor {descriptor} is not open");
 
     /// <summary>Receives up to eight bytes and an optional descriptor. Returns null if the peer has closed.</summary>
     public static (ulong Data, SafeFileHandle? Descriptor)? Receive(SafeFileHandle socket)

@@ -65,7 +65,7 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
     public Login LoginOf(EosClient client) =>
         _loginsOfClients.TryGetValue(client, out var login)
             ? login
-            : throw new InvalidOperationException("no process has this client");
+            : throw new InvalidOperationException("no login is registered for this client");
 
     public Task CloseUnusedAsync() => logins?.CloseUnusedAsync() ?? Task.CompletedTask;
 

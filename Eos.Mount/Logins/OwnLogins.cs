@@ -26,7 +26,7 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
         }
         catch (TimeoutException)
         {
-            throw new EosException(Errno.AccessDenied, $"the credentials of process {pid} can't be read");
+            throw new EosException(Errno.AccessDenied, $"timed out reading the credentials of process {pid}");
         }
     }
 
@@ -50,7 +50,7 @@ internal sealed class OwnLogins(IReadOnlyList<Uri> nodes, string app, TimeSpan? 
         if (!_sessions.TryGetValue(login, out var session))
         {
             if (_sessions.Keys.Count(other => other.Uid == login.Uid) >= MaxPerUser)
-                throw new EosException(Errno.AccessDenied, $"uid {login.Uid} has {MaxPerUser} logins already");
+                throw new EosException(Errno.AccessDenied, $"uid {login.Uid} has reached the limit of {MaxPerUser} logins");
             var connection = cache.Length > 0 ? Connect(host => Gssapi.TicketFor(host, cache)) : null;
             _sessions[login] = session = new Session(connection);
         }

@@ -54,7 +54,7 @@ internal sealed class Supervisor(
             }
 
             if (successor is null)
-                log($"its worker {worker.Pid} has died; another one takes over");
+                log($"worker {worker.Pid} has died; starting a new worker");
             worker.Dispose();
             worker = successor ?? await RestartAsync();
         }
@@ -120,7 +120,7 @@ internal sealed class Supervisor(
             old.Send(MessageKind.Leave);
         log(
             successor is null
-                ? $"the program does not start; worker {old.Pid} goes on"
+                ? $"the new worker does not start; worker {old.Pid} keeps running"
                 : $"worker {successor.Pid} takes over from {old.Pid}"
         );
         return successor;
@@ -138,7 +138,7 @@ internal sealed class Supervisor(
 
         _kept[MessageKind.Device].Dispose();
         await Fusermount.LeaveAsync(folder, log);
-        throw new EosException(Errno.InputOutput, "no worker starts: what programs have not synced is lost");
+        throw new EosException(Errno.InputOutput, "cannot start a worker; unsynced data is lost");
     }
 
     private Worker? TryStart()

@@ -34,10 +34,10 @@ internal sealed class DemoStory(
         );
         await StoreAsync(files.Large);
 
-        output.Step("Store them again, and kill the leading node in the middle of it");
+        output.Step("Store them again, and kill the leader during the upload");
         var victim = await KillLeaderDuringUploadAsync();
 
-        output.Step($"Read the large file by HTTP while {victim.Name} is down");
+        output.Step($"Read the large file over HTTP while {victim.Name} is down");
         await CompareByHttpAsync(instance.Nodes.First(node => node != victim), files.Large);
 
         output.Step($"Start {victim.Name} again");
@@ -68,7 +68,7 @@ internal sealed class DemoStory(
     private async Task<LocalNode> KillLeaderDuringUploadAsync()
     {
         var leader = ValuesOf("ns.qdb.leader", await QueryAsync("ns", "-m")).FirstOrDefault();
-        var victim = instance.Nodes.FirstOrDefault(node => node.Place == leader) ?? throw Failed("no node leads");
+        var victim = instance.Nodes.FirstOrDefault(node => node.Place == leader) ?? throw Failed("the metadata store has no leader");
         await QueryAsync("ns", "master", victim.Name);
 
         output.Say($"$ eos cp -r {_source} {Second} &");
@@ -102,11 +102,11 @@ internal sealed class DemoStory(
         output.Say($"GET {url}");
         using var http = DirectHttp.Client(Timeout);
         using var redirect = await http.GetAsync(url, cancel);
-        var location = redirect.Headers.Location ?? throw Failed($"the HTTP status is {redirect.StatusCode}");
+        var location = redirect.Headers.Location ?? throw Failed($"expected an HTTP redirect, but the status is {redirect.StatusCode}");
         var bytes = await http.GetByteArrayAsync(location, cancel);
         var original = await File.ReadAllBytesAsync(_source + file, cancel);
         if (!bytes.SequenceEqual(original))
-            throw Failed($"{file} differs when it is read by HTTP");
+            throw Failed($"{file} differs from the original when read over HTTP");
         output.Say($"all {bytes.Length} bytes match the original");
     }
 

@@ -39,7 +39,7 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
         {
             if (watch.Elapsed > instance.WaitTimeout)
             {
-                errors.WriteLine("the new nodes do not vote yet: see 'eos qdb ls'");
+                errors.WriteLine("the new nodes are not voters yet; see 'eos qdb ls'");
                 return;
             }
             await Task.Delay(Look);
@@ -47,8 +47,8 @@ internal sealed class Growth(LocalInstance instance, TextWriter tell, TextWriter
         foreach (var node in waiting)
             tell.WriteLine(
                 Votes(roles, node) ? $"{node.Name} is up to date and votes in the metadata store"
-                : wanted >= MaxVoters ? $"{node.Name} has no vote: {wanted} voters are enough"
-                : $"{node.Name} has no vote: {wanted + 1} voters survive no more failures than {wanted}. Add another node, and both vote"
+                : wanted >= MaxVoters ? $"{node.Name} is not a voter: {wanted} voters are enough"
+                : $"{node.Name} is not a voter: {wanted + 1} voters tolerate no more failures than {wanted}. Add another node to make both voters"
             );
     }
 

@@ -49,7 +49,7 @@ internal sealed record Home(string Folder, string? Checkout)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine($"eos: other commands find this instance by EOS_DATA={data} only: {e.Message}");
+            Console.Error.WriteLine($"eos: cannot record the current instance, so set EOS_DATA={data} for other commands: {e.Message}");
         }
     }
 }

@@ -19,12 +19,12 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         var (nodes, filesystems) = (options.Count("--nodes"), options.Count("--fs"));
         var instance = ThisProgram.InstanceIn(MakeFolder(options), listens: options["--listen"] is not null);
         if (DataFolder.IsOne(instance.Data))
-            throw options.Invalid($"{instance.Data} is the folder of one node: use {home.Command} server --data");
+            throw options.Invalid($"{instance.Data} is the data directory of a single node; use {home.Command} server --data");
         await instance.UpAsync(nodes ?? Math.Max(1, instance.Nodes.Count), filesystems);
         await new Growth(instance, _tell, Console.Error).FinishAsync();
         if (instance.Listens)
             output.WriteLine(
-                "other machines can reach the HTTP, data and Redis ports, without proof as nobody; Redis needs a password"
+                "other machines can reach the HTTP, data and Redis ports; unauthenticated clients act as nobody, and Redis needs a password"
             );
         if (_tell == TextWriter.Null)
             return 0;
@@ -78,14 +78,14 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     {
         var options = new OwnOptions(home, "restore", args, 1, "--data=", "--cluster=", "--host=");
         if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
-            throw options.Invalid("it needs the folder of a backup or member, and --cluster with a new id");
+            throw options.Invalid("specify the directory of a backup or member, and --cluster with a new id");
         var data = MakeFolder(options);
         var parent = ThisProgram.InstanceIn(Path.GetDirectoryName(data) ?? data);
         var instance = parent.HasFirstNode(data) ? parent : ThisProgram.InstanceIn(data);
         if (instance.Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)
-            throw new EosException(Errno.Busy, $"{running.Name} still runs: stop the instance first");
+            throw new EosException(Errno.Busy, $"{running.Name} is still running: stop the instance first");
         if (options["--host"] is not null && !DataFolder.IsOne(data))
-            throw options.Invalid("--host needs --data with the folder of one node");
+            throw options.Invalid("--host requires --data with the data directory of a single node");
 
         return await ServerCommand.ReportAsync(async () =>
         {
@@ -112,7 +112,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         }
         catch (EosException refusal)
         {
-            return $"no link now: {refusal.Message}";
+            return $"cannot create a link: {refusal.Message}";
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         var data = new OwnOptions(home, command, args, 0, "--data=").Data;
         return data is null || Directory.Exists(data)
             ? ThisProgram.InstanceIn(data ?? home.CurrentData)
-            : throw new EosException(Errno.NoEntry, $"{command}: there is no folder '{data}'");
+            : throw new EosException(Errno.NoEntry, $"{command}: directory '{data}' does not exist");
     }
 
     private string MakeFolder(OwnOptions options)
@@ -133,7 +133,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw options.Invalid($"cannot make the folder '{data}': {e.Message}");
+            throw options.Invalid($"cannot create directory '{data}': {e.Message}");
         }
     }
 }

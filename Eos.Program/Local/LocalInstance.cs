@@ -83,7 +83,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         if (Founders.Length == 0)
             TextFile.Write(Of("qdb.members"), string.Join('\n', nodes.Select(node => node.Place)));
         if (Listens && nodes.Find(node => node.Pid is not null) is { } running)
-            throw new EosException(Errno.Busy, $"{running.Name} already runs: stop the instance first");
+            throw new EosException(Errno.Busy, $"{running.Name} is already running: stop the instance first");
 
         foreach (var node in nodes.Where(node => node.Pid is null))
         {

@@ -57,7 +57,7 @@ internal static class MountCommands
             Spool = Path.GetFullPath(given["--spool"] ?? options.Spool),
         };
         if (!options.Path.StartsWith('/'))
-            throw given.Invalid($"--path begins with a slash, '{options.Path}' does not");
+            throw given.Invalid($"--path must begin with a slash, but is '{options.Path}'");
 
         if (ofWorker is null)
             Encryption.RequireNoSecret();
@@ -93,10 +93,10 @@ internal static class MountCommands
     private static string FolderOf(OwnOptions given)
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
-            throw new EosException(Errno.NotSupported, "mounts need Linux on a machine of 64 bits");
+            throw new EosException(Errno.NotSupported, "mounting requires 64-bit Linux");
         return given.Operands is [{ Length: > 0 } folder]
             ? Fusermount.RealPathOf(folder)
-            : throw given.Invalid("name the folder");
+            : throw given.Invalid("specify the mount point");
     }
 
     private static TimeSpan? CacheOf(OwnOptions given)
@@ -107,7 +107,7 @@ internal static class MountCommands
             double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
             && seconds <= 3600
             ? TimeSpan.FromSeconds(seconds)
-            : throw given.Invalid($"--cache is 0 to 3600 seconds, not '{text}'");
+            : throw given.Invalid($"--cache must be 0 to 3600 seconds, but is '{text}'");
     }
 
     private static OwnLogins? LoginsOf(OwnOptions given, GlobalOptions connection)
@@ -116,7 +116,7 @@ internal static class MountCommands
             return null;
         return connection.Urls.Count > 0
             ? new OwnLogins(connection.Urls, connection.Claim.App, connection.Timeout)
-            : throw given.Invalid("--own-logins needs --mgm with addresses as https://host");
+            : throw given.Invalid("--own-logins requires --mgm with addresses of the form https://host");
     }
 
     /// <summary>Parses connection options. Paths are made absolute, since the mount changes directory.</summary>

@@ -37,7 +37,7 @@ internal sealed class OwnOptions
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number is >= 1 and <= 99
             ? number
-        : throw Invalid($"{option} is a number from 1 to 99, not '{text}'");
+        : throw Invalid($"{option} must be a number from 1 to 99, but is '{text}'");
 
     public EosException Invalid(string text) => new(Errno.Invalid, $"{_command}: {text}");
 }

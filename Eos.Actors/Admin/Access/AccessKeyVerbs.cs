@@ -38,14 +38,14 @@ internal static class AccessKeyVerbs
     }
 
     public static readonly AdminVerb[] All = [new("s3", "key", AdminRight.Everybody, f => !f.Who.IsLoggedIn
-                ? Refuse(Errno.NotPermitted, "keys are managed after a login, and not with a token or a password")
+                ? Refuse(Errno.NotPermitted, "managing keys requires a full login; a token or password is not enough")
                 : f.Word(0) switch
                 {
                     "add" => Look(Rows, rows => Add(f, [.. rows.Select(AccessKey.Parse)])),
                     "ls" => Look(Rows, rows => List(f, rows.Select(AccessKey.Parse))),
                     "show" => WithKey(f, key => Show(f, key)),
                     "rm" => WithKey(f, Remove),
-                    var other => Refuse(Errno.Invalid, $"s3 key '{other}': add, ls, show and rm are known"),
+                    var other => Refuse(Errno.Invalid, $"unknown subcommand 's3 key {other}'; use add, ls, show or rm"),
                 })];
 
     /// <summary>Adds a key. The client chooses the id and secret, so that a retry creates the same key.</summary>
@@ -53,29 +53,29 @@ internal static class AccessKeyVerbs
     {
         var (id, secret) = (f.Option("id"), f.Option("secret"));
         if (id.Length is < 3 or > 128 || !id.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-            return Refuse(Errno.Invalid, "the id of a key has 3 to 128 letters, digits, dots, dashes and underscores");
+            return Refuse(Errno.Invalid, "a key id must consist of 3 to 128 letters, digits, dots, dashes and underscores");
         if (secret.Length is < 16 or > 128 || !secret.All(c => c is > ' ' and <= '~'))
-            return Refuse(Errno.Invalid, "a secret has 16 to 128 characters of ASCII, without blanks");
+            return Refuse(Errno.Invalid, "a secret must consist of 16 to 128 printable ASCII characters, without spaces");
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
         var defaultGid = uid == f.Who.Uid ? f.Who.Gid : f.Users.PrimaryGroupOf(uid);
         if ((f.Has("group") ? f.Users.Gid(f.Option("group")) : defaultGid) is not { } gid)
             return Refuse(Errno.Invalid, $"no such group: '{f.Option("group")}'");
         if (!f.Who.IsRoot && (uid != f.Who.Uid || !f.Who.Caller.IsIn(gid)))
-            return Refuse(Errno.NotPermitted, "only root makes keys for other users and groups");
+            return Refuse(Errno.NotPermitted, "only root can create keys for other users and groups");
 
         if (f.Who.IsRoleOfUser)
             return CredentialRules.NotInRole("key");
         if (KeyScope.Read(f.Request.Options, f.Now) is not { } scope)
-            return Refuse(Errno.Invalid, "a prefix needs a bucket, and the expiry lies in the future");
+            return Refuse(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future");
         if (scope != KeyScope.Unlimited && f.RequireAccounts() is { } tooEarly)
             return tooEarly;
 
         var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret) { Scope = scope };
         if (known.FirstOrDefault(other => other.Id == id) is { } there)
-            return there with { Made = key.Made } == key ? Show(f, there) : Refuse(Errno.Exists, $"key {id} exists");
+            return there with { Made = key.Made } == key ? Show(f, there) : Refuse(Errno.Exists, $"key {id} already exists");
         if (known.Count(other => other.Uid == uid) >= MaxPerUser)
-            return Refuse(Errno.QuotaExceeded, $"a user has at most {MaxPerUser} keys");
+            return Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} keys");
         var note = $"add s3 key {id} of uid {uid}";
         var added = Revision.None.AndRow(Rows + id, key.Text) with { Note = note };
         return Change(

@@ -30,7 +30,7 @@ internal static class AccessVerbs
         var kind = f.Word(0);
         var typed = f.Word(1);
         if (!AccessBook.Kinds.Contains(kind) || typed.Length == 0 || f.Request.Arguments.Length != 2)
-            return Bad($"access {f.Request.Verb} {string.Join('|', AccessBook.Kinds)} <name>");
+            return Bad($"usage: access {f.Request.Verb} {string.Join('|', AccessBook.Kinds)} <name>");
         var name = kind switch
         {
             "user" => f.Users.Uid(typed)?.ToString(CultureInfo.InvariantCulture),
@@ -77,8 +77,7 @@ internal static class AccessVerbs
                 );
             default:
                 return Bad(
-                    "access set redirect <host[:port[:ms]]> [r|w|ENOENT|ENONET|ENETUNREACH] | stall <seconds> "
-                        + "[type] | limit <n> rate:{user,group}:<name>:<counter>|threads:<name>"
+                    "usage: access set redirect <host[:port[:ms]]> [r|w|ENOENT|ENONET|ENETUNREACH] | stall <seconds> [type] | limit <n> rate:{user,group}:<name>:<counter>|threads:<name>"
                 );
         }
     }
@@ -92,7 +91,7 @@ internal static class AccessVerbs
             : what == "limit" && which.Length > 0 ? $"limit:{which}"
             : null;
         return key is null
-            ? Bad("access rm redirect [type] | stall [type] | limit <key>")
+            ? Bad("usage: access rm redirect [type] | stall [type] | limit <key>")
             : Change(
                 now =>
                     now[Section, key] is null
@@ -108,7 +107,7 @@ internal static class AccessVerbs
         var list = f.Word(1);
         var host = f.Word(2);
         if (verb is not ("add" or "remove") || list is not ("stall" or "nostall") || host.Length == 0)
-            return Bad("access stallhosts add|remove stall|nostall <host pattern>");
+            return Bad("usage: access stallhosts add|remove stall|nostall <host pattern>");
         var key = $"stallhosts:{list}:{host}";
         return Change(
             now =>

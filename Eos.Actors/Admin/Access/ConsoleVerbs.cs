@@ -12,7 +12,7 @@ namespace Eos.Admin;
 internal static class ConsoleVerbs
 {
     private const int MaxPerUser = 100;
-    private const string UsedLink = "this link was used, or is older than ten minutes: run 'eos console' for a new one";
+    private const string UsedLink = "this link was used already or is older than ten minutes; run 'eos console' to get a new one";
 
     public static readonly AdminVerb[] All =
     [
@@ -29,7 +29,7 @@ internal static class ConsoleVerbs
     /// <summary>Requires a full login, so that a leaked token or password cannot be used to obtain one.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
         !f.Who.IsLoggedIn
-            ? Refuse(Errno.NotPermitted, "this needs a login, and neither a token nor a password is enough")
+            ? Refuse(Errno.NotPermitted, "this command requires a full login; a token or password is not enough")
             : null;
 
     /// <summary>Creates a login link. If a session requests it, the new session expires no later.</summary>
@@ -38,10 +38,10 @@ internal static class ConsoleVerbs
         if (ValidateCaller(f) is { } refusal)
             return refusal;
         if (facts.SigningKeys() is not { } keys)
-            return Refuse(Errno.NotSupported, "this instance has no keys to sign a link with");
+            return Refuse(Errno.NotSupported, "this instance has no keys for signing login links");
 
         if (f.Who.IsRoleOfUser)
-            return Refuse(Errno.NotPermitted, "a session outlasts the right to a role: only root makes a link in one");
+            return Refuse(Errno.NotPermitted, "only root can create a login link while acting as another user, because the session would outlast the right to that role");
 
         var ends = SessionOf(f)?.Ends ?? f.Now.Seconds + ConsoleSession.LifeSeconds;
         var expires = Math.Min(ends, f.Now.Seconds + ConsoleLink.LifeSeconds);
@@ -61,7 +61,7 @@ internal static class ConsoleVerbs
     private static AdminVerdict LogIn(AdminFacts f, OperationFacts facts)
     {
         if (facts.SigningKeys() is not { } keys || ConsoleLink.Open(f.Option("code"), keys) is not { } link)
-            return Refuse(Errno.AccessDenied, "this is no link of this instance: run 'eos console' for one");
+            return Refuse(Errno.AccessDenied, "this link is not valid for this instance; run 'eos console' to get a new one");
         if (link.Expires <= f.Now.Seconds)
             return Refuse(Errno.KeyExpired, UsedLink);
 
@@ -89,7 +89,7 @@ internal static class ConsoleVerbs
         if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MaxPerUser)
             return Revision.Refuse(
                 Errno.QuotaExceeded,
-                $"a user has {MaxPerUser} logins at most: run 'eos console logout', and wait twenty minutes"
+                $"a user can have at most {MaxPerUser} logins; run 'eos console logout' and wait twenty minutes"
             );
         var pruned = isOver[true]
             .Aggregate(Revision.None, (revision, row) => revision.And(ConsoleSession.Section, row.Id, null));
@@ -113,7 +113,7 @@ internal static class ConsoleVerbs
         if (ValidateCaller(f) is { } refusal)
             return refusal;
         if (f.Has("all") && !f.Who.IsRoot)
-            return Refuse(Errno.NotPermitted, "only root ends the logins of others");
+            return Refuse(Errno.NotPermitted, "only root can log out other users");
 
         var own = FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
         return Change(

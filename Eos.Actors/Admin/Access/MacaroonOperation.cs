@@ -26,11 +26,11 @@ internal sealed class MacaroonOperation(Administer request, VirtualIdentity who,
     {
         var generation = TokenRules.GenerationOf(Facts.View().Configuration);
         if (generation == 0 || Facts.SigningKeys() is not { } keys)
-            return Refuse(Errno.AccessDenied, "tokens are switched off: space.token.generation is 0");
+            return Refuse(Errno.AccessDenied, "tokens are disabled: space.token.generation is 0");
         if (Caller.Token is not null)
-            return Refuse(Errno.NotPermitted, "a token does not issue another one");
+            return Refuse(Errno.NotPermitted, "a token cannot be used to issue another token");
         if (Who.Uid is 0 or VirtualIdentity.NobodyId)
-            return Refuse(Errno.NotPermitted, "macaroons are for users who have logged in, and not for root");
+            return Refuse(Errno.NotPermitted, "macaroons require a logged-in user other than root");
         if (!ulong.TryParse(request.Options.GetValueOrDefault("seconds"), CultureInfo.InvariantCulture, out var wanted))
             return Refuse(Errno.Invalid, "the macaroon needs a lifetime in seconds");
         var (path, refused) = await ParseAsync(request.Arguments.FirstOrDefault(""));

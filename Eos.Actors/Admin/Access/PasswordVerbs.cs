@@ -26,7 +26,7 @@ internal static class PasswordVerbs
     /// <summary>Requires a full login, so that a leaked token or password cannot gain lasting access.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
         !f.Who.IsLoggedIn
-            ? Refuse(Errno.NotPermitted, "passwords are managed after a login, and not with a token or a password")
+            ? Refuse(Errno.NotPermitted, "managing passwords requires a full login; a token or password is not enough")
             : null;
 
     /// <summary>Stores a new password and replies with the user name.</summary>
@@ -35,14 +35,14 @@ internal static class PasswordVerbs
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
         if (uid != f.Who.Uid && !f.Who.IsRoot)
-            return Refuse(Errno.NotPermitted, "only root makes passwords for others");
+            return Refuse(Errno.NotPermitted, "only root can create passwords for other users");
         if (f.Who.IsRoleOfUser)
             return CredentialRules.NotInRole("password");
         if (uid is 0 or VirtualIdentity.NobodyId)
-            return Refuse(Errno.Invalid, "root and nobody have no passwords: name a user with --user");
+            return Refuse(Errno.Invalid, "the users root and nobody cannot have passwords; specify a user with --user");
         var label = f.Word(0);
         if (label.Length is 0 or > LongestLabel || label.Any(char.IsControl))
-            return Refuse(Errno.Invalid, $"a label has 1 to {LongestLabel} characters in one line");
+            return Refuse(Errno.Invalid, $"a label must be a single line of 1 to {LongestLabel} characters");
 
         var id = f.Option("id");
         var digest = f.Option("digest");
@@ -51,7 +51,7 @@ internal static class PasswordVerbs
             || digest.Length != DigestLength
             || !(id + digest).All(char.IsAsciiHexDigit)
         )
-            return Refuse(Errno.Invalid, "the request has no id and digest of a password");
+            return Refuse(Errno.Invalid, "the request lacks a valid password id or digest");
 
         var name = f.Users.User(uid);
         var gid = uid == f.Who.Uid ? f.Who.Gid : f.Users.PrimaryGroupOf(uid);
@@ -62,9 +62,9 @@ internal static class PasswordVerbs
     private static Revision Add(InstanceState now, string id, PasswordRow row, string origin)
     {
         if (now[PasswordRow.Section, id] is not null)
-            return Revision.Refuse(Errno.Exists, $"there is a password with the id {id}");
+            return Revision.Refuse(Errno.Exists, $"a password with the id {id} already exists");
         return RowsOf(now).Count(other => other.Row.Uid == row.Uid) >= MaxPerUser
-            ? Revision.Refuse(Errno.QuotaExceeded, $"a user has {MaxPerUser} passwords at most: remove one")
+            ? Revision.Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} passwords; remove one first")
             : CredentialRules.Record(
                 Revision.Set(PasswordRow.Section, id, row.Write()),
                 CredentialIds.Password + id,

@@ -36,7 +36,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         if (bad is not null)
             return Refuse(bad);
         if (Caller.Token is not null)
-            return Refuse(Errno.NotPermitted, "a token does not issue another one");
+            return Refuse(Errno.NotPermitted, "a token cannot be used to issue another token");
         if (!Who.IsRoot)
             foreach (var path in draft.Paths)
                 if (await CheckRightsAsync(path, draft) is { } refused)
@@ -51,7 +51,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             Lineage = Lineage.Join(Lineage.Derive(Who, uid, Facts.Instance()), IssuedToken.IdOf(token)),
         };
         if (Facts.Format >= Levels.OfAccounts && !await IssuedToken.RecordAsync(Context, uid, token, Facts.Now))
-            return new Unknown(Op, "the token can't be recorded now");
+            return new Unknown(Op, "the token could not be recorded: the metadata store does not respond");
         return new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
     }
 
@@ -67,7 +67,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             var isDirectory = text.EndsWith('/') || path.IsRoot;
             var traced = await tracer.TraceAsync(isDirectory ? path : path.Parent);
             if (traced.ForeignLink is { } link)
-                return Refuse(Errno.NotPermitted, $"{link}: is a symbolic link of another user; name its target");
+                return Refuse(Errno.NotPermitted, $"{link}: is a symbolic link of another user; specify its target instead");
             real.Add(isDirectory ? $"{traced.Real}".TrimEnd('/') + "/" : $"{traced.Real.Child(path.Name)}");
             owners.Add(OwnerOf(traced));
         }
@@ -114,7 +114,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             Who.Name
         );
         if (generation == 0)
-            return No(Errno.AccessDenied, "tokens are switched off: space.token.generation is 0");
+            return No(Errno.AccessDenied, "tokens are disabled: space.token.generation is 0");
         if (
             !long.TryParse(Option("expires"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             || seconds > uint.MaxValue
@@ -122,13 +122,13 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             return No(Errno.Invalid, "--expires takes seconds since 1970, or a duration such as 30d");
         var expires = Instant.From(DateTimeOffset.FromUnixTimeSeconds(seconds));
         if (expires <= Facts.Now)
-            return No(Errno.Invalid, "the token would have expired already");
+            return No(Errno.Invalid, "the expiry time of the token must be in the future");
         if (paths.IsEmpty || paths.Any(p => EosPath.Parse(p).Refusal is not null))
-            return No(Errno.Invalid, "--path takes an absolute path, several with ://: between them");
+            return No(Errno.Invalid, "--path takes an absolute path, or several separated by ://:");
         if (AclText.ParseFlags(permission, isUser: false) is null)
-            return No(Errno.Invalid, $"'{permission}' are no flags of an ACL");
+            return No(Errno.Invalid, $"'{permission}' is not a valid set of ACL flags");
         if (origins.FirstOrDefault(o => !SignedToken.IsOrigin(o)) is { } origin)
-            return No(Errno.Invalid, $"'{origin}' is no host#name#protocol of regular expressions");
+            return No(Errno.Invalid, $"'{origin}' is not a valid origin; use three regular expressions in the form host#name#protocol");
         return (draft with { Expires = expires }, null);
 
         (EosToken, Refusal?) No(Errno why, string text) => (draft, new Refusal(why, text));
@@ -150,10 +150,10 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         if (!TokenRules.MayIssue(Caller, place.Record))
             return Refuse(
                 Errno.NotPermitted,
-                $"{directory}: tokens are issued by its owner, and by those with 't' in sys.acl"
+                $"{directory}: only the owner and users with 't' in sys.acl can issue tokens"
             );
         if (TokenRules.Exceeds(Caller, place.Record, draft.Permission))
-            return Refuse(Errno.NotPermitted, $"{directory}: the token would allow more than you may do");
+            return Refuse(Errno.NotPermitted, $"{directory}: the token would grant more permissions than you have");
         return null;
     }
 

@@ -42,7 +42,7 @@ internal static class VidVerbs
                 "membership" => Membership(f),
                 "map" => Map(f),
                 "geotag" => Geotag(f),
-                var other => Bad($"vid set '{other}': membership, map and geotag can be set"),
+                var other => Bad($"unknown subcommand 'vid set {other}'; use membership, map or geotag"),
             }),
         new("vid", "rm", AdminRight.Root, Remove),
         new("vid", "enable", AdminRight.Root, f => Switch(f, isOn: true)),
@@ -53,18 +53,18 @@ internal static class VidVerbs
             uint.TryParse(f.Word(0), NumberStyles.None, CultureInfo.InvariantCulture, out var level)
             && level <= VidBook.UsualPublicAccessLevel
                 ? Set("publicaccesslevel", f.Word(0))
-                : Bad($"'{f.Word(0)}' is no level from 0 to {VidBook.UsualPublicAccessLevel}")
+                : Bad($"'{f.Word(0)}' is not a level from 0 to {VidBook.UsualPublicAccessLevel}")
         ),
         new("vid", "anonymous", AdminRight.Root, f => f.Word(0) switch
             {
                 "on" => Set(VidBook.AnonymousKey, null),
                 "off" => f.RequireAccounts() ?? Set(VidBook.AnonymousKey, "off"),
-                var other => Bad($"'{other}': anonymous is on or off"),
+                var other => Bad($"vid anonymous takes on or off, not '{other}'"),
             }),
         new("vid", "tokensudo", AdminRight.Root, f =>
             Enum.TryParse<TokenSudo>(f.Word(0), ignoreCase: true, out var sudo) && Enum.IsDefined(sudo)
                 ? Set("tokensudo", sudo.ToString().ToLowerInvariant())
-                : Bad($"'{f.Word(0)}': tokensudo is always, encrypted, strong or never")
+                : Bad($"vid tokensudo takes always, encrypted, strong or never, not '{f.Word(0)}'")
         ),
     ];
 
@@ -85,7 +85,7 @@ internal static class VidVerbs
                     .Select(w => f.Word(2) == "-uids" ? f.Users.Uid(w) : f.Users.Gid(w))
                     .ToList();
                 return ids.Count == 0 || ids.Contains(null)
-                    ? Bad($"'{f.Word(3)}' is no list of users or groups")
+                    ? Bad($"'{f.Word(3)}' is not a list of known users or groups")
                     : Set($"{uid}:{f.Word(2)[1..]}", string.Join(',', ids));
             default:
                 return Bad("vid set membership USER needs -uids, -gids, +sudo or -sudo");
@@ -98,7 +98,7 @@ internal static class VidVerbs
         var protocol = f.Word(1).TrimStart('-');
         var pattern = f.Word(2).Trim('"');
         if (!Protocols.Contains(protocol) || pattern.Length == 0 || pattern.Contains('"'))
-            return Bad($"vid set map -{string.Join("|-", Protocols)} PATTERN [vuid:UID] [vgid:GID]");
+            return Bad($"usage: vid set map -{string.Join("|-", Protocols)} PATTERN [vuid:UID] [vgid:GID]");
         var changes = new Dictionary<string, string?>();
         foreach (var arg in f.Request.Arguments.Skip(3))
         {
@@ -114,7 +114,7 @@ internal static class VidVerbs
                 return Bad($"'{arg}' is neither vuid:<user> nor vgid:<group>");
             changes[$"{protocol}:\"{pattern}\":{half}"] = id.Value.ToString(CultureInfo.InvariantCulture);
         }
-        return changes.Count == 0 ? Bad("neither vuid: nor vgid: is given") : Set(changes);
+        return changes.Count == 0 ? Bad("vid set map needs vuid:, vgid: or both") : Set(changes);
     }
 
     private static AdminVerdict Geotag(AdminFacts f) =>
@@ -122,7 +122,7 @@ internal static class VidVerbs
         && f.Word(1).Length > 0
         && f.Word(2).Split("::").All(t => t.Length is > 0 and <= 8)
             ? Set($"geotag:{f.Word(1)}", f.Word(2))
-            : Bad("vid set geotag ADDRESS-PREFIX TAG, where each part of a tag between :: has 1 to 8 characters");
+            : Bad("usage: vid set geotag ADDRESS-PREFIX TAG, where each ::-separated part of TAG has 1 to 8 characters");
 
     /// <summary>
     /// Handles <c>vid rm membership uid</c> and <c>vid rm key</c>, with a key as <c>vid ls</c> prints it.
@@ -141,7 +141,7 @@ internal static class VidVerbs
                     .Aggregate(Revision.None, (all, key) => all.And(Section, key, null))
                     is { Values.IsEmpty: false } found
                     ? found
-                    : Revision.Refuse(Errno.NoEntry, $"vid has nothing like '{f.Word(0)}'"),
+                    : Revision.Refuse(Errno.NoEntry, $"no vid rule matches '{f.Word(0)}'"),
             $"success: rm vid [ {f.Word(0)} ]"
         );
     }
@@ -150,7 +150,7 @@ internal static class VidVerbs
     {
         var protocol = f.Word(0);
         if (!Protocols.Contains(protocol))
-            return Bad($"'{protocol}' is none of {string.Join(' ', Protocols)}");
+            return Bad($"unknown authentication method '{protocol}'; use one of {string.Join(' ', Protocols)}");
         var isEnabledByDefault = VidBook.Usual.IsEnabled(protocol);
         var value = isOn
             ? isEnabledByDefault
@@ -177,7 +177,7 @@ internal static class VidVerbs
             || host.Contains('"')
             || (protocol != "*" && !Protocols.Contains(protocol))
         )
-            return Bad($"vid {(isAdded ? "add" : "remove")} gateway HOST [{string.Join('|', Protocols)}]");
+            return Bad($"usage: vid {(isAdded ? "add" : "remove")} gateway HOST [{string.Join('|', Protocols)}]");
         var value = isAdded ? "0" : null;
         return Set(
             new() { [$"tident:\"{protocol}@{host}\":uid"] = value, [$"tident:\"{protocol}@{host}\":gid"] = value }

@@ -80,7 +80,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
                 return limited;
             ForgetWay(path, path.Names.Length);
         }
-        return Describe(instance, found is null ? [] : [$"{path} was there, and keeps its permissions"]);
+        return Describe(instance, found is null ? [] : [$"{path} already exists and keeps its permissions"]);
     }
 
     private ulong? Limit(string option, string defaultValue) =>
@@ -96,11 +96,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         )
             return Refuse(
                 Errno.Exists,
-                $"{found.Path}: exists, and belongs to somebody else: name another one with "
+                $"{found.Path}: exists and belongs to somebody else; choose another path with "
                     + (admin.Request.Noun == "user" ? "--home" : "--directory")
             );
         var isRepeated = admin.Instance.Recent.Contains($"{Op}");
-        return Exists && record.IsQuotaNode && !isRepeated ? Refuse(Errno.Exists, $"{admin.Word(0)} exists") : null;
+        return Exists && record.IsQuotaNode && !isRepeated ? Refuse(Errno.Exists, $"{admin.Word(0)} already exists") : null;
     }
 
     private async Task<Result<InstanceState>> StoreAsync(string path) =>
@@ -108,7 +108,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         {
             InstanceProtocol.Changed changed => changed.State,
             InstanceProtocol.NotChanged not => Refuse(not.Refusal),
-            _ => new Result<InstanceState>(new Unknown(Op, "the metadata store does not answer")),
+            _ => new Result<InstanceState>(new Unknown(Op, "the metadata store does not respond")),
         };
 
     /// <summary>Creates the directory, private from the start regardless of its parent's permissions.</summary>

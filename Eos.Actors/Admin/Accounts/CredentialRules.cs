@@ -22,7 +22,7 @@ internal static class CredentialRules
         f.Format >= Levels.OfAccounts ? Lineage.Derive(f.Who, uid, f.Instance) : "";
 
     public static AdminVerdict NotInRole(string credential) =>
-        Refuse(Errno.NotPermitted, $"a {credential} outlasts the right to a role: only root makes one in a role");
+        Refuse(Errno.NotPermitted, $"only root can create a {credential} while acting as another user, because it would outlast the right to that role");
 
     public static Revision Record(Revision revision, string id, string origin) =>
         origin.Length == 0 ? revision : revision.And(Lineage.OriginSection, id, origin);

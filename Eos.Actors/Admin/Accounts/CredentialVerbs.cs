@@ -78,13 +78,13 @@ internal static class CredentialVerbs
         if (!f.Who.IsLoggedIn)
             return Refuse(
                 Errno.NotPermitted,
-                "credentials are managed after a login, and not with a token or a password"
+                "managing credentials requires a full login; a token or password is not enough"
             );
         if ((name.Length > 0 ? f.Users.Uid(name) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.NoEntry, $"no such user: '{name}'");
         return uid == f.Who.Uid || f.Who.IsSudoer
             ? Read(f, uid, all => decide(uid, all))
-            : Refuse(Errno.NotPermitted, "only root and sudoers manage the credentials of others");
+            : Refuse(Errno.NotPermitted, "only root and sudoers can manage the credentials of other users");
     }
 
     private static IEnumerable<Credential> OfAccount(Account? user)
@@ -118,7 +118,7 @@ internal static class CredentialVerbs
     {
         var (name, id) = (f.Users.User(uid), f.Option("id"));
         if (f.Has("all") == f.Has("id"))
-            return Refuse(Errno.Invalid, "name one credential with --id, or all with --all");
+            return Refuse(Errno.Invalid, "specify either one credential with --id, or --all");
         if (f.Has("all"))
             return Change(
                 now => RevokeAll(now, uid, all, f.Now) with { Note = $"revoke all credentials of {name}" },
@@ -133,7 +133,7 @@ internal static class CredentialVerbs
             if (CredentialRules.RevokedOf(now, uid).Count() >= MaxRevoked)
                 return Revision.Refuse(
                     Errno.QuotaExceeded,
-                    $"{MaxRevoked} credentials of {name} are revoked: use --all"
+                    $"{name} has reached the limit of {MaxRevoked} revoked credentials; use --all"
                 );
             var revision = CredentialRules.Revoke(now, uid, id, f.Now) with { Note = $"revoke {id} of {name}" };
             return AccountTable.Of(now).User(uid) switch
@@ -161,7 +161,7 @@ internal static class CredentialVerbs
                 now => CredentialRules.Drop(Revision.None with { Note = $"log out {id}" }, now, id, f.Now),
                 "success: logged out"
             )
-            : Refuse(Errno.Invalid, "this is no login of 'eos login'");
+            : Refuse(Errno.Invalid, "cannot log out: these credentials were not created by 'eos login'");
     }
 
     private static AdminRecord RecordOf(Credential one) =>

@@ -68,7 +68,7 @@ internal static class LoginVerbs
                     return f.Has("code")
                         ? Revision.Refuse(
                             Errno.KeyExpired,
-                            "this invitation was used, or has expired: ask for a new one"
+                            "this invitation was used already or has expired; ask for a new one"
                         )
                         : Revision.Refuse(Errno.AccessDenied, WrongPassword);
                 if (user.IsDisabled)
@@ -125,7 +125,7 @@ internal static class LoginVerbs
             return user is null
                 ? Revision.Refuse(
                     Errno.AccessDenied,
-                    "no user of this instance has this identity: ask for an invitation"
+                    "no user of this instance has this identity; ask for an invitation"
                 )
                 : AccountTable.Store(
                     Revision.None with

@@ -60,13 +60,13 @@ internal static class TeamVerbs
         if (book.Team(name) is not null)
             return Revision.None;
         if (book.User(name) is not null || f.Users.Gid(name) is not null)
-            return Revision.Refuse(Errno.Exists, $"{name} is a user, or a group of the system");
+            return Revision.Refuse(Errno.Exists, $"{name} is already the name of a user or system group");
         if (UserVerbs.RefuseUsedName(f, book) is { } used)
             return used;
         if (book.Count >= UserVerbs.MaxAccounts)
             return Revision.Refuse(
                 Errno.QuotaExceeded,
-                $"an instance has {UserVerbs.MaxAccounts} users and teams at most"
+                $"an instance can have at most {UserVerbs.MaxAccounts} users and teams"
             );
         var team = new Team(name, book.NextId(f.Users.IsSystemId), members) { Directory = directory };
         return AccountTable.Store(Revision.None with { Note = $"add team {name}, gid {team.Gid}" }, team);
@@ -81,7 +81,7 @@ internal static class TeamVerbs
                     ? AccountTable.Store(Revision.None with { Note = note }, change(team))
                     : Revision.Refuse(
                         Errno.NoEntry,
-                        $"the instance has no team '{f.Word(0)}': 'eos team ls' lists them"
+                        $"no such team: '{f.Word(0)}'; 'eos team ls' lists the teams"
                     ),
             $"success: {note}"
         );

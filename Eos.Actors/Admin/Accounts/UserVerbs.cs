@@ -44,13 +44,13 @@ internal static class UserVerbs
         new(noun, verb, AdminRight.Administrator, f =>
             f.Who.IsSudoer && f.Who.IsLoggedIn
                 ? f.RequireAccounts() ?? decide(f)
-                : Refuse(Errno.NotPermitted, $"{noun} {verb}: this needs the login of root or of a sudoer")
+                : Refuse(Errno.NotPermitted, $"{noun} {verb}: this command requires a login as root or a sudoer")
         );
 
     public static AdminVerb Reading(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
         new(noun, verb, AdminRight.Everybody, f =>
             f.Who.Uid == VirtualIdentity.NobodyId
-                ? Refuse(Errno.NotPermitted, $"{noun} {verb}: this needs a login")
+                ? Refuse(Errno.NotPermitted, $"{noun} {verb}: this command requires a login")
                 : decide(f)
         );
 
@@ -63,8 +63,7 @@ internal static class UserVerbs
             ? null
             : Refuse(
                 Errno.Invalid,
-                $"'{PlainText.OneLine(name)}' is no name: up to {MaxName} of a-z, 0-9, '.', '-' and '_', "
-                    + "a letter first, and neither root nor nobody"
+                $"'{PlainText.OneLine(name)}' is not a valid name: use up to {MaxName} of a-z, 0-9, '.', '-' and '_', starting with a letter; root and nobody are reserved"
             );
 
     /// <summary>
@@ -75,8 +74,7 @@ internal static class UserVerbs
         book.WasUsed(f.Word(0)) && !f.Has("reuse-name")
             ? Revision.Refuse(
                 Errno.Exists,
-                $"{f.Word(0)} was removed: check the bucket policies, egroup rules and mappings that have "
-                    + "this name, then add --reuse-name"
+                $"{f.Word(0)} was removed earlier; check the bucket policies, egroup rules and mappings that use this name, then add --reuse-name"
             )
             : null;
 
@@ -87,9 +85,9 @@ internal static class UserVerbs
         if ((ValidateName(name) ?? ValidateEmail(f, name)) is { } invalid)
             return invalid;
         if (uid <= LastReservedUid || uid >= 1 << 30 || (uid is null && f.Has("uid")))
-            return Refuse(Errno.Invalid, $"a user's uid lies between {LastReservedUid + 1} and {(1 << 30) - 1}");
+            return Refuse(Errno.Invalid, $"a user's uid must be between {LastReservedUid + 1} and {(1 << 30) - 1}");
         if (uid is { } given && (f.Users.Uid(name) ?? given) != given)
-            return Refuse(Errno.Exists, $"{name} has uid {f.Users.Uid(name)}");
+            return Refuse(Errno.Exists, $"{name} already has uid {f.Users.Uid(name)}");
 
         var home = f.Has("home") ? f.Option("home") : $"/eos/{f.Settings.Instance}/home/{name}";
         return Run(facts => new AccountOperation(f, facts)
@@ -111,11 +109,11 @@ internal static class UserVerbs
         if (book.User(name) is not null)
             return Revision.None;
         if (book.Team(name) is not null)
-            return Revision.Refuse(Errno.Exists, $"{name} is a team");
+            return Revision.Refuse(Errno.Exists, $"{name} is already the name of a team");
         if (RefuseUsedName(f, book) is { } used)
             return used;
         if (book.Count >= MaxAccounts)
-            return Revision.Refuse(Errno.QuotaExceeded, $"an instance has {MaxAccounts} users and teams at most");
+            return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {MaxAccounts} users and teams");
         var uid = wanted ?? book.NextId(f.Users.IsSystemId);
         if (book.User(uid) is { IsRemoved: false } other)
             return Revision.Refuse(Errno.Exists, $"uid {uid} belongs to {other.Name}");
@@ -259,7 +257,7 @@ internal static class UserVerbs
             : Refuse(Errno.NoEntry, Missing(f));
 
     private static string Missing(AdminFacts f) =>
-        $"the instance has no user '{(f.Word(0).Length > 0 ? f.Word(0) : f.Who.Name)}': 'eos user ls' lists them";
+        $"no such user: '{(f.Word(0).Length > 0 ? f.Word(0) : f.Who.Name)}'; 'eos user ls' lists the users";
 
     private static AdminRecord RecordOf(AdminFacts f, Account user) =>
         AdminRecord

@@ -33,10 +33,10 @@ internal sealed class DropDeletionsOperation(
             if (read is null)
                 return Refuse(
                     Errno.NotSupported,
-                    "this instance has no indexes: what waits to be deleted is not known"
+                    "cannot list pending deletions: this instance has no indexes"
                 );
             if (!isKnown && read.Rows.IsEmpty && request.From == 0)
-                return Refuse(Errno.NoEntry, $"there is no filesystem '{fs}', and nothing waits to be deleted there");
+                return Refuse(Errno.NoEntry, $"there is no filesystem '{fs}', and no deletions are pending for that id");
             var files = read.Rows.GroupBy(
                 row => NamespaceIndex.DirectoryOf(row.Value.Span),
                 row => NamespaceIndex.FileOf(row.Key.Span)

@@ -40,7 +40,7 @@ internal sealed class FsCloneOperation(
             from queued in jobs
             select isQueued
                 ? $"success: scheduled replication from source fs={Fs} => target fs={target} path={PlainText.Name(queued.File.Path)}"
-                : $"error: {queued.File.Path}: the master has not answered"
+                : $"error: {queued.File.Path}: the master did not respond"
         );
         if (isLast && isQueued && (jobs.Count > 0 || Request.From != 0))
             Lines.Add("info: 'eos service queue clone' lists the jobs until they have ended");
@@ -98,7 +98,7 @@ internal sealed class FsDropFilesOperation(
         var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Repair, jobs, []);
         if (!jobs.IsEmpty && !await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience))
             Lines.Add(
-                $"error: the master has not answered: {jobs.Length} files lack a copy until the next repair pass"
+                $"error: the master did not respond; {jobs.Length} files lack a copy until the next repair pass"
             );
     }
 

@@ -17,7 +17,7 @@ internal static class FsBulkVerbs
         var from = source.Report.Identity.Id;
         var to = target.Report.Identity.Id;
         return from == to
-            ? Refuse(Errno.Invalid, "fs clone takes two filesystems")
+            ? Refuse(Errno.Invalid, "fs clone takes two different filesystems")
             : Run(facts => new FsCloneOperation(f.Request, from, to, f.Who, facts));
     }
 
@@ -38,7 +38,7 @@ internal static class FsBulkVerbs
                 !ulong.TryParse(arg, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
                 || id == 0
             )
-                return Refuse(Errno.Invalid, $"'{arg}' is no fxid");
+                return Refuse(Errno.Invalid, $"'{arg}' is not a valid fxid");
             only.Add(new FileId(id));
         }
         return Run(facts => new FsDropGhostsOperation(

@@ -49,7 +49,7 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         var after = request.From == 0 ? default : NamespaceIndex.Key(fs, new FileId(request.From)).AsMemory();
         var page = await Context.ReadRowsAsync(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), after, FilesOfReport);
         if (page is null)
-            return Refuse(Errno.NotSupported, "this instance has no indexes: what a filesystem has is not known");
+            return Refuse(Errno.NotSupported, "cannot list the files of a filesystem: this instance has no indexes");
         var files = new List<FsFile>();
         foreach (var row in page.Rows)
         {

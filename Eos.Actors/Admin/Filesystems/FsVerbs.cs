@@ -41,8 +41,8 @@ internal static class FsVerbs
     {
         if (f.Request.Arguments.Length == 2)
             return f.Has("m") || !f.Word(1).StartsWith('/')
-                ? Refuse(Errno.Invalid, "fs add takes a node and an absolute path, or a uuid, a host and such a path")
-                : NodeAdminVerbs.PassOn(f, Errno.NoEntry, $"no node '{f.Word(0)}' with the role fst has answered");
+                ? Refuse(Errno.Invalid, "fs add takes a node and an absolute path, or a uuid, a host and an absolute path")
+                : NodeAdminVerbs.PassOn(f, Errno.NoEntry, $"no node '{f.Word(0)}' with the role fst responded");
         var uuid = f.Word(0);
         var host = f.Word(1);
         var mount = f.Word(2);
@@ -51,9 +51,9 @@ internal static class FsVerbs
         if (!ConfiguredThings.IsName(uuid) || !ConfiguredThings.IsName(host) || !mount.StartsWith('/'))
             return Refuse(Errno.Invalid, "fs add takes a uuid, a host and an absolute path");
         if (FsConfiguration.Parse(status) is null)
-            return Refuse(Errno.Invalid, $"'{status}' is no status of a filesystem");
+            return Refuse(Errno.Invalid, $"'{status}' is not a valid filesystem status");
         if (f.View.Filesystems.Values.FirstOrDefault(h => h.Report.Identity.Uuid == uuid) is { } there)
-            return Refuse(Errno.Exists, $"'{uuid}' is registered as filesystem {there.Report.Identity.Id}");
+            return Refuse(Errno.Exists, $"'{uuid}' is already registered as filesystem {there.Report.Identity.Id}");
         var (id, refusal) = NumberFor(f, uuid);
         if (refusal is not null)
             return Refuse(refusal.Why, refusal.Text);
@@ -68,7 +68,7 @@ internal static class FsVerbs
             now =>
                 now[FsConfiguration.Section, FsConfiguration.KeyOf(id, FsConfiguration.UuidKey)] is { } other
                 && other != uuid
-                    ? Revision.Refuse(Errno.Exists, $"filesystem {id} is '{other}'")
+                    ? Revision.Refuse(Errno.Exists, $"filesystem {id} already has the uuid '{other}'")
                     : OfSpace(f, id, group)
                         .Named(identity with { Group = group })
                         .And(FsConfiguration.Section, FsConfiguration.KeyOf(id, FsConfiguration.HostKey), node)
@@ -96,13 +96,13 @@ internal static class FsVerbs
             )
                 return (
                     default,
-                    new Refusal(Errno.Invalid, $"'{f.Option("m")}' is no number of a filesystem: 1 to {MaxFilesystems}")
+                    new Refusal(Errno.Invalid, $"'{f.Option("m")}' is not a valid filesystem id; use 1 to {MaxFilesystems}")
                 );
             var id = new FsId(wanted);
             if (had is { } other && other != id)
-                return (default, new Refusal(Errno.Exists, $"'{uuid}' is filesystem {other} for ever"));
+                return (default, new Refusal(Errno.Exists, $"'{uuid}' is permanently assigned to filesystem {other}"));
             return had is null && (configured.ContainsKey(id) || reported.ContainsKey(id))
-                ? (default, new Refusal(Errno.Exists, $"there is a filesystem {id} already"))
+                ? (default, new Refusal(Errno.Exists, $"filesystem {id} already exists"))
                 : (id, null);
         }
         if (had is { } own)
@@ -110,7 +110,7 @@ internal static class FsVerbs
         for (var n = 1u; n <= MaxFilesystems; n++)
             if (!configured.ContainsKey(new FsId(n)) && !reported.ContainsKey(new FsId(n)))
                 return (new FsId(n), null);
-        return (default, new Refusal(Errno.NoSpace, "all numbers of filesystems are taken"));
+        return (default, new Refusal(Errno.NoSpace, "all filesystem ids are in use"));
     }
 
     private static AdminVerdict Files(
@@ -156,9 +156,9 @@ internal static class FsVerbs
         if (all.Count == 0)
             return Unknown(f);
         if (f.Has("syncmgm") && f.Has("syncdisk"))
-            return Refuse(Errno.Invalid, "fs boot takes --syncmgm or --syncdisk");
+            return Refuse(Errno.Invalid, "fs boot takes --syncmgm or --syncdisk, but not both");
         if (f.Has("replaced") && (f.Word(0) == "*" || f.Has("syncmgm")))
-            return Refuse(Errno.Invalid, "fs boot --replaced takes one filesystem, and no --syncmgm");
+            return Refuse(Errno.Invalid, "fs boot --replaced takes one filesystem and cannot be combined with --syncmgm");
         if (f.Has("syncmgm"))
             return all is [{ Report.Identity: var fs }]
                 ? Run(facts => new FsResyncOperation(f.Request, fs, f.Who, facts))
@@ -175,8 +175,7 @@ internal static class FsVerbs
         if (fs.Report.Status != FstProtocol.ConfigStatus.Empty)
             return Refuse(
                 Errno.Invalid,
-                $"filesystem {identity.Id} is not set to empty: 'fs config {identity.Id} configstatus=empty' comes "
-                    + "first"
+                $"filesystem {identity.Id} is not set to empty; run 'fs config {identity.Id} configstatus=empty' first"
             );
         // A dead disk no longer updates its file count, so a finished drain overrides the count.
         if (fs.Report.Usage.Replicas > 0 && DrainStatus.Of(fs.Configured).State != DrainStatus.Drained)
@@ -214,8 +213,7 @@ internal static class FsVerbs
             if (!force && fs.Report.Status > FstProtocol.ConfigStatus.Empty && fs.Report.Usage.Replicas > 0)
                 return Refuse(
                     Errno.Invalid,
-                    $"filesystem {identity.Id} is in use and has {fs.Report.Usage.Replicas} files: --force moves "
-                        + "it with them"
+                    $"filesystem {identity.Id} is in use and has {fs.Report.Usage.Replicas} files; use --force to move it with its files"
                 );
             var (group, refusal) = FsPlaces.Choose(view, target, identity.Node, identity.Id, force);
             if (refusal is not null)

@@ -20,7 +20,7 @@ internal static class GroupVerbs
         var name = f.Word(0);
         var status = f.Word(1);
         if (!ConfiguredThings.IsName(name))
-            return Refuse(Errno.Invalid, $"'{name}' is no name of a group");
+            return Refuse(Errno.Invalid, $"'{name}' is not a valid group name");
         return status is "on" or "off" or "drain"
             ? Change(_ => WithStatus(f, name, status), $"success: group '{name}' is {status}")
             : Refuse(Errno.Invalid, $"group set takes on, off or drain, not '{status}'");
@@ -54,7 +54,7 @@ internal static class GroupVerbs
     {
         var name = f.Word(0);
         if (f.View.Filesystems.Values.Any(h => h.Report.Identity.Group == name))
-            return Refuse(Errno.Busy, $"group '{name}' has filesystems");
+            return Refuse(Errno.Busy, $"group '{name}' still has filesystems");
         return f.View.Configuration.Groups.ContainsKey(name)
             ? Change(
                 now => ConfiguredThings.Clear(f, now, ViewConfiguration.Group, name),

@@ -30,7 +30,7 @@ internal static class NodeVerbs
         var name = NameOf(f);
         var status = f.Word(1);
         if (!ConfiguredThings.IsName(name))
-            return Refuse(Errno.Invalid, $"'{name}' is no name of a node");
+            return Refuse(Errno.Invalid, $"'{name}' is not a valid node name");
         return status is "on" or "off"
             ? Change(_ => Put(f, name, ViewConfiguration.StatusKey, status), $"success: node '{name}' is {status}")
             : Refuse(Errno.Invalid, $"node set takes on or off, not '{status}'");
@@ -40,7 +40,7 @@ internal static class NodeVerbs
     {
         var name = NameOf(f);
         if (Members(f, name).Count > 0)
-            return Refuse(Errno.Busy, $"node '{name}' has filesystems");
+            return Refuse(Errno.Busy, $"node '{name}' still has filesystems");
         return f.View.Configuration.Nodes.ContainsKey(name)
             ? Change(
                 now => ConfiguredThings.Clear(f, now, ViewConfiguration.Node, name),
@@ -62,7 +62,7 @@ internal static class NodeVerbs
         if (!FsKeys.IsKey(key))
             return ConfiguredThings.IsName(key)
                 ? Change(_ => Put(f, name, key, value), $"success: defining node {name} as {key}='{value}'")
-                : Refuse(Errno.Invalid, $"'{key}' is no key");
+                : Refuse(Errno.Invalid, $"'{key}' is not a valid key");
         foreach (var member in members)
             if (FsKeys.Check(key, value, member) is { } bad)
                 return Refuse(bad.Why, bad.Text);
@@ -93,7 +93,7 @@ internal static class NodeVerbs
         var isClear = f.Request.Verb == "proxygroupclear";
         var (group, name) = isClear ? ("", NameOf(f)) : (f.Word(0), NameOf(f.Word(1)));
         if (!isClear && !ConfiguredThings.IsName(group))
-            return Refuse(Errno.Invalid, $"'{group}' is no name of a proxy group");
+            return Refuse(Errno.Invalid, $"'{group}' is not a valid proxy group name");
         if (!IsKnown(f, name))
             return Unknown(name);
         return Change(
@@ -108,7 +108,7 @@ internal static class NodeVerbs
                 );
                 var changed = change(groups, group);
                 return f.Request.Verb == "proxygrouprm" && changed.Count == groups.Count
-                    ? Revision.Refuse(Errno.NoEntry, $"node '{name}' is in no proxy group '{group}'")
+                    ? Revision.Refuse(Errno.NoEntry, $"node '{name}' is not in proxy group '{group}'")
                     : Revision.None.And(
                         ViewConfiguration.Section,
                         KeyOf(f, name, ProxiesKey),

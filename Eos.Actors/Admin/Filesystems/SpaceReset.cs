@@ -19,9 +19,9 @@ internal static class SpaceReset
         if (!SpaceVerbs.Exists(f, name))
             return SpaceVerbs.Unknown(name);
         if (Drains.FirstOrDefault(f.Has) is { } drain)
-            return Refuse(Errno.NotSupported, $"space reset --{drain}: services keep nothing that needs a reset");
+            return Refuse(Errno.NotSupported, $"space reset --{drain}: not supported, because services have no state that needs a reset");
         if (f.Has("egroup"))
-            return Refuse(Errno.NotSupported, "space reset --egroup: there are no e-groups here");
+            return Refuse(Errno.NotSupported, "space reset --egroup: not supported, because Eos has no e-group cache");
         var names = Namespace.Any(f.Has);
         var users = f.Has("mapping");
         if (!names && !users)
@@ -40,7 +40,7 @@ internal static class SpaceReset
     private static AdminVerdict Broadcast(UpkeepProtocol.IToGateway message, Func<string, AdminVerdict> go) =>
         AskNodes(UpkeepProtocol.Name, message, answers =>
             go(
-                $"success: {(message is UpkeepProtocol.Forget ? "directories sleep, and gateways have forgotten them," : "gateways read their users and groups anew")} on {answers.Length} node(s)"
+                $"success: {(message is UpkeepProtocol.Forget ? "unloaded directories and cleared gateway caches" : "reloaded users and groups")} on {answers.Length} node(s)"
             )
         );
 }

@@ -35,11 +35,11 @@ internal static class SpaceVerbs
         var size = f.Word(1);
         var mod = f.Word(2);
         if (!ConfiguredThings.IsName(name) || name.Contains('.', StringComparison.Ordinal))
-            return Refuse(Errno.Invalid, $"'{name}' is no name of a space: letters, digits, - and _");
+            return Refuse(Errno.Invalid, $"'{name}' is not a valid space name; use letters, digits, '-' and '_'");
         if (!IsCount(size) || !IsCount(mod))
-            return Refuse(Errno.Invalid, $"groupsize and groupmod are numbers from 0 to {MaxGroups}");
+            return Refuse(Errno.Invalid, $"groupsize and groupmod must be numbers from 0 to {MaxGroups}");
         if (name == FsPlaces.Spare && mod is not ("" or "0"))
-            return Refuse(Errno.Invalid, "the groupmod of space spare is 0: it has no groups");
+            return Refuse(Errno.Invalid, "the groupmod of space spare must be 0, because that space has no groups");
         return Change(
             now =>
                 ConfiguredThings
@@ -108,7 +108,7 @@ internal static class SpaceVerbs
         if (!Exists(f, name))
             return Unknown(name);
         if (Members(f, name).Count > 0)
-            return Refuse(Errno.Busy, $"space '{name}' has filesystems");
+            return Refuse(Errno.Busy, $"space '{name}' still has filesystems");
         var groups = f.View.Configuration.Groups.Keys.Where(g => ViewConfiguration.SpaceOf(g) == name).ToList();
         return Change(
             now =>
@@ -127,13 +127,13 @@ internal static class SpaceVerbs
         var name = f.Word(0);
         var equals = f.Word(1).IndexOf('=', StringComparison.Ordinal);
         if (f.Request.Arguments.Length != 2 || equals < 1)
-            return Refuse(Errno.Invalid, "space config takes a space and KEY=VALUE, or rm, a space and a KEY");
+            return Refuse(Errno.Invalid, "usage: space config SPACE KEY=VALUE, or space config rm SPACE KEY");
         var key = f.Word(1)[..equals];
         var value = f.Word(1)[(equals + 1)..];
         if (key.StartsWith("fs.", StringComparison.Ordinal))
             return ConfigureMembers(f, name, key[3..], value);
         if (!key.StartsWith("space.", StringComparison.Ordinal))
-            return Refuse(Errno.Invalid, $"'{key}' is no key: space.… and fs.… are");
+            return Refuse(Errno.Invalid, $"'{key}' is not a valid key; it must start with 'space.' or 'fs.'");
         return value == "remove" ? RemoveKey(f, name, key) : ConfigureSpace(f, name, key["space.".Length..], value);
     }
 
@@ -221,7 +221,7 @@ internal static class SpaceVerbs
         return Change(
             now =>
                 now[ViewConfiguration.Section, Key(f, name, plain)] is null
-                    ? Revision.Refuse(Errno.NoEntry, $"space '{name}' has no '{plain}'")
+                    ? Revision.Refuse(Errno.NoEntry, $"space '{name}' has no key '{plain}'")
                     : Revision.Remove(ViewConfiguration.Section, Key(f, name, plain)),
             $"success: removed '{plain}' from space {name}"
         );
@@ -263,7 +263,7 @@ internal static class SpaceVerbs
         if (!Exists(f, name))
             return Unknown(name);
         if (!ConfiguredThings.IsName(key))
-            return Refuse(Errno.Invalid, $"'{key}' is no key");
+            return Refuse(Errno.Invalid, $"'{key}' is not a valid key");
         var nodes = Nodes(f, name);
         return Change(
             _ =>

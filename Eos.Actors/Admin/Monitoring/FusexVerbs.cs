@@ -20,7 +20,7 @@ internal static class FusexVerbs
             Ask(f, Deed.DropLeases, (_, _, _) => Say($"success: dropped the leases of {f.Word(0)}"))
         ),
         new("fusex", "evict", AdminRight.Root, f =>
-            Ask(f, Deed.Evict, (_, _, _) => Say($"success: {f.Word(0)} is told to unmount"))
+            Ask(f, Deed.Evict, (_, _, _) => Say($"success: asked {f.Word(0)} to unmount"))
         ),
     ];
 
@@ -35,10 +35,10 @@ internal static class FusexVerbs
         var isOfAll = f.Word(0).Length == 0 && deed is Deed.List or Deed.ListLeases;
         _ = ulong.TryParse(f.Word(0), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var mount);
         if (mount == 0 && !isOfAll)
-            return Refuse(Errno.Invalid, $"'{f.Word(0)}' is no id of a mount: see 'fusex ls'");
+            return Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid mount id; see 'fusex ls'");
         var reason = f.Word(1).Length > 0 ? f.Word(1) : "no reason was given";
         if (reason.Length > LongestReason)
-            return Refuse(Errno.TooBig, $"a reason has at most {LongestReason} characters");
+            return Refuse(Errno.TooBig, $"the reason can have at most {LongestReason} characters");
 
         return AskNodes(Name, new Order(deed, mount, reason), replies =>
         {
@@ -50,7 +50,7 @@ internal static class FusexVerbs
                 .OrderBy(one => one.Row.Mount)
                 .ToList();
             return mounts.Count == 0 && !isOfAll
-                ? Refuse(Errno.NoEntry, $"no node knows the mount {f.Word(0)}")
+                ? Refuse(Errno.NoEntry, $"mount {f.Word(0)} was not found on any node")
                 : answer(f, mounts, nodes.Aggregate(0ul, (sum, node) => sum + node.LeftOut));
         });
     }

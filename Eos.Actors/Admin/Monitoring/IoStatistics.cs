@@ -27,7 +27,7 @@ internal static class IoStatistics
         var isInterval = f.Has("sa") || f.Has("si");
         var (ago, length) = (Seconds(f, "sa", 0), Seconds(f, "si", 60));
         if (ago is null || length is null or 0 || ago + length > Day)
-            return Refuse(Errno.Invalid, $"--sa and --si are seconds, together at most {Day}, and --si is not 0");
+            return Refuse(Errno.Invalid, $"--sa and --si take seconds; their sum must be at most {Day}, and --si must not be 0");
 
         List<(string Kind, Func<string, ulong[], IEnumerable<AdminRecord>> Records)> tables = [];
         var isPicked = f.Has("a") || f.Has("t") || f.Has("d") || f.Has("x");

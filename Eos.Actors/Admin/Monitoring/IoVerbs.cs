@@ -45,7 +45,7 @@ internal static class IoVerbs
                 !IPEndPoint.TryParse(f.Option("udp"), out var target)
                 || target is not { Port: > 0, AddressFamily: AddressFamily.InterNetwork }
             )
-                return Refuse(Errno.Invalid, $"'{f.Option("udp")}' is no IPv4 address with a port");
+                return Refuse(Errno.Invalid, $"'{f.Option("udp")}' is not an IPv4 address with a port");
             changes.Add(($"{IoConfiguration.Target}{target}", isOn ? "on" : null, $"reports to {target}"));
         }
         if (changes.Count == 0)
@@ -63,8 +63,8 @@ internal static class IoVerbs
                 : Refuse(
                     Errno.NoEntry,
                     IoConfiguration.Of(f.Instance).IsOn(IoConfiguration.ByPath)
-                        ? $"{f.Word(0)}: no node has a report of it"
-                        : "reports by path are off: `io enable -n` switches them on"
+                        ? $"{f.Word(0)}: no node has a report for this path"
+                        : "reports by path are off; enable them with `io enable -n`"
                 )
         );
 

@@ -36,7 +36,7 @@ internal static class LogVerbs
         {
             var levels = answers.OfType<LogProtocol.Level>().OrderBy(l => l.Node, StringComparer.Ordinal).ToList();
             if (levels.Count == 0)
-                return Refuse(Errno.NoEntry, $"no node '{question.Node}' has answered");
+                return Refuse(Errno.NoEntry, $"no node '{question.Node}' responded");
             var line = head(string.Join(", ", levels.Select(l => l.Name.Length > 0 ? l.Name : l.Node)));
             return Rows(
                 levels.Select(l =>
@@ -52,7 +52,7 @@ internal static class LogVerbs
         var age = f.Word(1).Length > 0 ? f.Word(1) : DefaultSeconds;
         var level = f.Word(2).Length > 0 ? f.Word(2) : Severity.Error.Word();
         if (!uint.TryParse(age, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
-            return Refuse(Errno.Invalid, $"'{age}' is no number of seconds");
+            return Refuse(Errno.Invalid, $"'{age}' is not a valid number of seconds");
         if (Severities.Parse(level) is not { } least)
             return new No(Severities.Unknown(level));
         var question = new LogProtocol.Read(Target(f.Word(0)), TimeSpan.FromSeconds(seconds), least, f.Word(3));
@@ -60,7 +60,7 @@ internal static class LogVerbs
         {
             var all = answers.OfType<LogProtocol.Lines>().ToList();
             if (all.Count == 0)
-                return Refuse(Errno.NoEntry, $"no node '{question.Node}' has answered");
+                return Refuse(Errno.NoEntry, $"no node '{question.Node}' responded");
             var lines = all.SelectMany(a => a.Found.Select(l => (a.Node, Line: l)))
                 .OrderBy(l => l.Line.At)
                 .ToImmutableArray();

@@ -58,7 +58,7 @@ internal static class ShapingVerbs
     private static AdminVerdict Configure(AdminFacts f)
     {
         if (f.Request.Options.IsEmpty)
-            return Refuse(Errno.Invalid, "nothing to set: see `io shaping config set --help`");
+            return Refuse(Errno.Invalid, "nothing to set; see `io shaping config set --help`");
 
         var revision = Revision.None;
         foreach (var (option, given) in f.Request.Options)
@@ -79,12 +79,12 @@ internal static class ShapingVerbs
         option switch
         {
             "limits" or "reservations" or "controller-min-limit" or "io-pressure-threshold" => null,
-            "detail" or "detail-auto" => "rates are always counted for each filesystem too",
-            "system-window" => "`io shaping ls --window` takes the window",
-            "active-node-rate-threshold" => "a node counts as soon as it has a transfer",
-            "max-delay" => "a transfer waits 20 s at most",
-            "gc-idle" => "nodes forget idle clients by themselves",
-            _ => "each node measures and plans once a second",
+            "detail" or "detail-auto" => "rates are always counted per filesystem as well",
+            "system-window" => "set the window with `io shaping ls --window`",
+            "active-node-rate-threshold" => "a node is considered active as soon as it has a transfer",
+            "max-delay" => "a transfer is always delayed by at most 20 s",
+            "gc-idle" => "nodes remove idle clients automatically",
+            _ => "each node always measures and adjusts rates once per second",
         };
 
     /// <summary>Returns the value to store (null if invalid) and a description of the valid values.</summary>
@@ -93,7 +93,7 @@ internal static class ShapingVerbs
         {
             "controller-min-limit" => (
                 ByteCount.Parse(given) is >= LeastLimit and var rate ? $"{rate}" : null,
-                $"a rate of at least {LeastLimit} bytes a second"
+                $"a rate of at least {LeastLimit} bytes per second"
             ),
             "io-pressure-threshold" => (ValueRule.ParseDecimal(given) <= 1 ? given : null, "a number from 0 to 1"),
             _ => (
@@ -111,7 +111,7 @@ internal static class ShapingVerbs
     {
         var window = f.Has("window") ? f.Option("window") : "60";
         if (!uint.TryParse(window, CultureInfo.InvariantCulture, out var seconds) || seconds is 0 or > LongestWindow)
-            return Refuse(Errno.Invalid, $"'{window}' is no window of 1 to {LongestWindow} seconds");
+            return Refuse(Errno.Invalid, $"'{window}' is not a valid window; use 1 to {LongestWindow} seconds");
         var kinds = Kinds
             .Where(k => f.Has(k.Option) || f.Has("all"))
             .Select(k => k.Kind)
@@ -191,7 +191,7 @@ internal static class ShapingVerbs
     private static AdminVerdict WithKey(AdminFacts f, Func<TrafficKey, AdminVerdict> decide)
     {
         if (((string[])[TrafficKey.App, TrafficKey.User, TrafficKey.Group]).Where(f.Has).ToList() is not [var kind])
-            return Refuse(Errno.Invalid, "a policy is for one of --app, --uid and --gid");
+            return Refuse(Errno.Invalid, "a policy needs exactly one of --app, --uid and --gid");
         var given = f.Option(kind);
         var name =
             kind == TrafficKey.App
@@ -199,7 +199,7 @@ internal static class ShapingVerbs
             : kind == TrafficKey.User ? f.Users.Uid(given)?.ToString(CultureInfo.InvariantCulture)
             : f.Users.Gid(given)?.ToString(CultureInfo.InvariantCulture);
         return name is null
-            ? Refuse(Errno.Invalid, $"--{kind}: {PlainText.Quoted(given)} names nobody")
+            ? Refuse(Errno.Invalid, $"--{kind}: {PlainText.Quoted(given)} is not a valid or known name")
             : decide(new TrafficKey(kind, name));
     }
 
@@ -209,13 +209,13 @@ internal static class ShapingVerbs
         string[] options = ["limit-read", "limit-write", "reservation-read", "reservation-write"];
         var rates = options.Select(option => f.Has(option) ? ByteCount.Parse(f.Option(option)) : null).ToArray();
         if (options.Where((option, i) => f.Has(option) && rates[i] is null).FirstOrDefault() is { } wrong)
-            return Refuse(Errno.Invalid, $"--{wrong}: '{f.Option(wrong)}' is no number of bytes a second");
+            return Refuse(Errno.Invalid, $"--{wrong}: '{f.Option(wrong)}' is not a valid rate in bytes per second");
         if (rates[..2].Any(limit => limit is > 0 and < LeastLimit))
-            return Refuse(Errno.Invalid, $"a limit is 0, for none, or at least {LeastLimit} bytes a second");
+            return Refuse(Errno.Invalid, $"a limit must be 0 (unlimited) or at least {LeastLimit} bytes per second");
         if (key.Kind != TrafficKey.App && rates[2..].Any(reserve => reserve > 0))
-            return Refuse(Errno.Invalid, "only applications have reservations");
+            return Refuse(Errno.Invalid, "only applications can have reservations");
         if (f.Has("enable") && f.Has("disable"))
-            return Refuse(Errno.Invalid, "--enable and --disable exclude each other");
+            return Refuse(Errno.Invalid, "--enable and --disable are mutually exclusive");
         return Change(
             state =>
             {
@@ -235,7 +235,7 @@ internal static class ShapingVerbs
             },
             IoConfiguration.Of(f.Instance).IsOn(IoConfiguration.Shaping)
                 ? $"success: set the policy of {key.Kind} {key.Name}"
-                : $"success: set the policy of {key.Kind} {key.Name}; it counts after `io shaping enable`"
+                : $"success: set the policy of {key.Kind} {key.Name}; it takes effect after `io shaping enable`"
         );
     }
 

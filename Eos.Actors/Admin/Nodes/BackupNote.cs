@@ -48,12 +48,12 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
         if (age <= (newest is null ? Math.Min(2 * interval, MaxSecondsWithoutFirstBackup) : 2 * interval))
             yield break;
 
-        var text = newest is null ? "the metadata have no backup" : $"the newest backup is {Span(age)} old";
+        var text = newest is null ? "the metadata has no backup" : $"the newest backup is {Span(age)} old";
         var reason = automatic.Find(note => note.Trouble.Length > 0) is { } failed ? $": {failed.Trouble}" : "";
         yield return new(
             HealthLevel.Warning,
             "backup",
-            $"{text}, and one on the data disks is due every {Span(interval)}{reason}",
+            $"{text}, but an automatic backup to the data disks is due every {Span(interval)}{reason}",
             "Run 'eos backup'."
         );
     }
@@ -74,15 +74,15 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
                     $"{text}, and one is due every {Span(interval)}",
                     "Run 'eos backup'."
                 )
-                : new(HealthLevel.Ok, "backup", text, $"It is {newest.Folder} on {newest.Node}.");
+                : new(HealthLevel.Ok, "backup", text, $"The backup is in {newest.Folder} on {newest.Node}.");
         }
 
         foreach (var note in notes.Where(note => note.Trouble.Length > 0))
             yield return new(
                 HealthLevel.Warning,
                 "backup",
-                $"the last backup on {note.Node} has failed: {note.Trouble}",
-                $"Remove the cause, and run 'eos backup --node {note.Node}'."
+                $"the last backup on {note.Node} failed: {note.Trouble}",
+                $"Fix the cause, then run 'eos backup --node {note.Node}'."
             );
     }
 

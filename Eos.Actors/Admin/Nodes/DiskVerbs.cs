@@ -59,7 +59,7 @@ internal static class DiskVerbs
                     []
                 ),
                 InstanceProtocol.NotChanged not => Refuse(not.Refusal),
-                _ => new Unknown(Op, "the group does not answer"),
+                _ => new Unknown(Op, "the metadata store does not respond"),
             };
         }
 
@@ -82,7 +82,7 @@ internal static class DiskVerbs
                 .FirstOrDefault(id => !configured.ContainsKey(id!.Value) && !taken.Contains(id.Value));
             return (known ?? free) is { } number
                 ? Register(now, number)
-                : Revision.Refuse(Errno.NoSpace, "all numbers of filesystems are taken");
+                : Revision.Refuse(Errno.NoSpace, "all filesystem ids are in use");
         }
 
         private Revision Labelled(InstanceState now, FsId? known)

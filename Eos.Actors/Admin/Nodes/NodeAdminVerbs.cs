@@ -10,9 +10,9 @@ namespace Eos.Admin;
 /// </summary>
 internal static class NodeAdminVerbs
 {
-    private const string NoLeader = "the leader of the metadata store has not answered",
-        NoMember = "no such node with the role qdb has answered",
-        NoHost = "the nodes of this instance are part of an application, which adds and replaces them";
+    private const string NoLeader = "the leader of the metadata store did not respond",
+        NoMember = "no matching node with the role qdb responded",
+        NoHost = "the nodes of this instance are embedded in an application, which must add and replace them";
 
     public static readonly AdminVerb[] All =
     [

@@ -65,7 +65,7 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         while (hasMore)
         {
             if (await Context.ReadRowsAsync(NamespaceIndex.QuotaNodes, default, after, PageSize) is not { } page)
-                return Refuse(Errno.NotSupported, "this instance has no indexes: a path is needed (-p)");
+                return Refuse(Errno.NotSupported, "this instance has no indexes; specify a path with -p");
             after = page.More ? page.Rows[^1].Key : after;
             hasMore = page.More;
             foreach (var row in page.Rows)

@@ -40,7 +40,7 @@ internal static class QuotaVerbs
         new("ns", "recompute_tree_size", AdminRight.Root, f =>
             ulong.TryParse(f.Has("depth") ? f.Option("depth") : "0", out var depth)
                 ? Run(facts => new RecountOperation(f.Request, f.Who, f.Word(0), depth, facts))
-                : Refuse(Errno.Invalid, $"'{f.Option("depth")}' is no depth")
+                : Refuse(Errno.Invalid, $"'{f.Option("depth")}' is not a valid depth")
         ),
     ];
 
@@ -48,9 +48,9 @@ internal static class QuotaVerbs
     {
         var path = f.Has("p") ? f.Option("p") : f.Word(0);
         if (path.Length == 0 || f.Request.Arguments.Length > (f.Has("p") ? 0 : 1))
-            return Refuse(Errno.Invalid, "one path is needed, by -p or as the last argument");
+            return Refuse(Errno.Invalid, "specify exactly one path, with -p or as the last argument");
         if (f.Has("u") == f.Has("g"))
-            return Refuse(Errno.Invalid, "either a user (-u) or a group (-g) is needed");
+            return Refuse(Errno.Invalid, "specify either a user (-u) or a group (-g)");
         if (Subject(f) is not { } subject)
             return Refuse(
                 Errno.Invalid,
@@ -59,9 +59,9 @@ internal static class QuotaVerbs
         var volume = Limit(f, "v", isRemoval);
         var inodes = Limit(f, "i", isRemoval);
         if (volume.Text is { } noVolume)
-            return Refuse(Errno.Invalid, $"'{noVolume}' is no size");
+            return Refuse(Errno.Invalid, $"'{noVolume}' is not a valid size");
         if (inodes.Text is { } noInodes)
-            return Refuse(Errno.Invalid, $"'{noInodes}' is no number");
+            return Refuse(Errno.Invalid, $"'{noInodes}' is not a valid number of inodes");
         if (isRemoval && !f.Has("v") && !f.Has("i"))
         {
             volume = (0, null);
@@ -69,7 +69,7 @@ internal static class QuotaVerbs
         }
         var enforces = f.Has("enforce") && f.Format >= Levels.OfAccounts;
         if (volume.Value is null && inodes.Value is null)
-            return Refuse(Errno.Invalid, "neither a volume (-v) nor inodes (-i) are given");
+            return Refuse(Errno.Invalid, "specify a volume limit (-v), an inode limit (-i) or both");
         string[] args =
         [
             .. volume.Value is null ? [] : new[] { "volume" },
@@ -110,13 +110,13 @@ internal static class QuotaVerbs
             else
                 return Refuse(
                     Errno.Invalid,
-                    $"'{arg}' says nothing: uid, gid, bytes, physicalbytes and inodes are known"
+                    $"'{arg}' has an unknown key or too large a value; the keys are uid, gid, bytes, physicalbytes and inodes"
                 );
         }
         if (subject is not { } whose || values.Count == 0)
             return Refuse(
                 Errno.Invalid,
-                "a path, uid: or gid:, and at least one of bytes:, physicalbytes: and inodes: are needed"
+                "specify a path, uid: or gid:, and at least one of bytes:, physicalbytes: and inodes:"
             );
         return Order(
             f,

@@ -24,7 +24,7 @@ internal abstract class RecycleBinsOperation(AdminFacts asked, RecycleSelection 
     /// <summary>Returns EPERM if the caller has no access to the bin and owns nothing in it.</summary>
     protected Refused? RefuseStranger(bool hasFound) =>
         _isOwnOnly && !hasFound
-            ? Refuse(Errno.NotPermitted, "the project's bin is not open to you, and nothing of yours is there")
+            ? Refuse(Errno.NotPermitted, "you have no access to the project's recycle bin, and it contains nothing of yours")
             : null;
 
     /// <summary>Returns a filter for the selected bins.</summary>
@@ -54,7 +54,7 @@ internal abstract class RecycleBinsOperation(AdminFacts asked, RecycleSelection 
         if (end is not null)
             return new(end);
         if (!place.Record.Attributes.TryGetValue(RecycleBin.ProjectKey, out var project))
-            return Refuse(Errno.Invalid, $"{path}: has no {RecycleBin.ProjectKey}");
+            return Refuse(Errno.Invalid, $"{path}: the attribute {RecycleBin.ProjectKey} is not set");
         return $"rid:{project}";
     }
 }
@@ -126,7 +126,7 @@ internal sealed class RecycleListOperation(
             )
             .ToImmutableArray();
         if (listing.IsCut)
-            lines = lines.Add($"warning: the list is cut after {RecycleBin.MostListed} entries");
+            lines = lines.Add($"warning: the list is truncated after {RecycleBin.MostListed} entries");
         return AdminOperation.Part(Asked.Request, [.. listing.Items.Select(Record)], lines);
     }
 
@@ -255,7 +255,7 @@ internal sealed class RecycleProjectOperation(AdminFacts asked, OperationFacts f
         if (refused is not null)
             return refused;
         if (RecycleBin.IsInside(path, Bin.Parent))
-            return Refuse(Errno.Invalid, $"{path}: is below {Bin.Parent}");
+            return Refuse(Errno.Invalid, $"{path}: a recycle project cannot be below {Bin.Parent}");
         var ((_, reply), end) = await AskAtAsync(path, directory => Lookup(directory, ""));
         if (end is not null)
             return end;
@@ -269,7 +269,7 @@ internal sealed class RecycleProjectOperation(AdminFacts asked, OperationFacts f
                 {
                     Op = Op,
                 }
-                : new Unknown(Op, "the recycle bin does not answer");
+                : new Unknown(Op, "the recycle bin does not respond");
         if (asked.Has("acl") && await EditAclAsync(bin) is Refused notOpened)
             return notOpened with { Op = Op };
         var id = found.Directory.Value.ToString(CultureInfo.InvariantCulture);

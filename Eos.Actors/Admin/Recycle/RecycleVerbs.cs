@@ -50,13 +50,13 @@ internal static class RecycleVerbs
             return NotByToken();
         var date = f.Word(0).Split('/', StringSplitOptions.RemoveEmptyEntries).ToImmutableArray();
         if (date.Length > 4 || date.Any(part => !part.All(char.IsAsciiDigit)))
-            return Refuse(Errno.Invalid, $"'{f.Word(0)}' is no date: year/month/day/index, or the beginning of that");
+            return Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid date; use year[/month[/day[/index]]]");
         if (new[] { "all", "rid", "project" }.Count(f.Has) > 1)
-            return Refuse(Errno.Invalid, "only one of --all, --rid and --project");
+            return Refuse(Errno.Invalid, "--all, --rid and --project are mutually exclusive");
         if (f.Has("all") && !f.Who.IsRoot && !f.Who.Caller.IsAdmin)
-            return Refuse(Errno.NotPermitted, "--all is for root and administrators");
+            return Refuse(Errno.NotPermitted, "only root and administrators can use --all");
         if (f.Has("rid") && !ulong.TryParse(f.Option("rid"), out _))
-            return Refuse(Errno.Invalid, $"'{f.Option("rid")}' is no number of a project");
+            return Refuse(Errno.Invalid, $"'{f.Option("rid")}' is not a valid project id");
         return decide(
             new RecycleSelection(f.Has("all"), f.Has("rid") ? $"rid:{f.Option("rid")}" : "", f.Option("project")),
             date
@@ -66,7 +66,7 @@ internal static class RecycleVerbs
     private static AdminVerdict Purge(AdminFacts f)
     {
         if (f.Has("key") && RecycleKey.Parse(f.Option("key")) is null)
-            return Refuse(Errno.Invalid, $"'{f.Option("key")}' is no restore key");
+            return Refuse(Errno.Invalid, $"'{f.Option("key")}' is not a valid restore key");
         return Selected(f, (bins, date) =>
             Run(facts => new RecyclePurgeOperation(
                 f,
@@ -79,7 +79,7 @@ internal static class RecycleVerbs
     }
 
     /// <summary>Rejects token callers, because a bin holds files from outside the token's paths.</summary>
-    private static AdminVerdict NotByToken() => Refuse(Errno.AccessDenied, "a token does not open the recycle bin");
+    private static AdminVerdict NotByToken() => Refuse(Errno.AccessDenied, "the recycle bin cannot be accessed with a token");
 
     private static AdminVerdict Restore(AdminFacts f)
     {
@@ -95,7 +95,7 @@ internal static class RecycleVerbs
                 f.Who,
                 facts
             ))
-            : Refuse(Errno.Invalid, $"'{f.Word(0)}' is no restore key: fxid:… or pxid:…");
+            : Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid restore key; use fxid:… or pxid:…");
     }
 
     private static AdminVerdict Configure(AdminFacts f)

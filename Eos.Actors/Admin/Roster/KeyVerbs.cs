@@ -30,7 +30,7 @@ internal static class KeyVerbs
             { Step: RotationStep.Offered } offered => Use(roster, offered, signing),
             { Step: RotationStep.InUse } when !isContinued => Refuse(
                 Errno.Busy,
-                "the keys from before the last rotation still count: run 'eos key retire' first"
+                "the keys from before the last rotation are still valid; run 'eos key retire' first"
             ),
             not null when isContinued => WaitForSigners(roster) ?? Rotated(roster),
             _ => WaitForRetirement(roster) ?? Offer(roster, signing),
@@ -63,8 +63,8 @@ internal static class KeyVerbs
 
     private static AdminVerdict Rotated(RosterState roster) =>
         Say([
-            "success: the new keys are in use, and the old ones still count",
-            .. roster.Away.Select(info => $"{info.Name} is away, and gets the new keys when it starts"),
+            "success: the new keys are in use, and the old ones are still valid",
+            .. roster.Away.Select(info => $"{info.Name} is offline and will get the new keys when it starts"),
             "Give administrators a new copy of a node's keytab, issue tokens again, then run 'eos key retire'.",
         ]);
 
@@ -73,21 +73,21 @@ internal static class KeyVerbs
         switch (roster.Rotation)
         {
             case null:
-                return Refuse(Errno.Invalid, "there are no old keys: run 'eos key rotate' first");
+                return Refuse(Errno.Invalid, "there are no old keys; run 'eos key rotate' first");
             case { Step: RotationStep.Offered }:
-                return Refuse(Errno.Busy, "the rotation is not complete: run 'eos key rotate' again");
+                return Refuse(Errno.Busy, "the rotation is not complete; run 'eos key rotate' again");
             case { Step: RotationStep.Retired }:
-                return WaitForRetirement(roster) ?? Say("success: only the new keys count");
+                return WaitForRetirement(roster) ?? Say("success: only the new keys are valid");
         }
 
         var rotation = roster.Rotation;
         var lacking = roster.NodeInfos.Where(info => !rotation.IsIn(info.ClusterKeys)).ToList();
         if (lacking.Except(roster.Running).ToList() is { Count: > 0 } away)
-            return RefuseFor(away, "a node that is away lacks the new key, and could not come back");
+            return RefuseFor(away, "an offline node lacks the new key and would be unable to rejoin");
         if (lacking.Count > 0)
             return Refuse(
                 Errno.Busy,
-                $"the new key is not in the keytab of {NamesOf(lacking)}: copy the keytab of another node there"
+                $"the new key is not in the keytab of {NamesOf(lacking)}; copy the keytab of another node there"
             );
 
         var retired = rotation with { Step = RotationStep.Retired, Secret = "" };
@@ -116,8 +116,8 @@ internal static class KeyVerbs
         var (state, text) = roster.Rotation?.Step switch
         {
             RotationStep.Offered => ("rotating", "a rotation is not complete: run 'eos key rotate' again"),
-            RotationStep.InUse => ("rotated", "the old keys still count: run 'eos key retire'"),
-            _ => ("settled", "only the current keys count"),
+            RotationStep.InUse => ("rotated", "the old keys are still valid: run 'eos key retire'"),
+            _ => ("settled", "only the current keys are valid"),
         };
         return Rows(
             [

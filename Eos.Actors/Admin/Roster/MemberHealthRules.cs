@@ -9,18 +9,17 @@ internal static class MemberHealthRules
     {
         if (roster.Away.Select(info => UniqueName(roster, info)).ToList() is [var first, ..] away)
             yield return Warning(
-                $"{HealthRules.Named("node", away)} away",
-                $"Start it. If it is gone for good, run 'eos node replace {first}' or 'eos node forget {first}'."
+                $"{HealthRules.Named("node", away)} offline",
+                $"Start the node. If it is permanently lost, run 'eos node replace {first}' or 'eos node forget {first}'."
             );
         if (OfflineVoters(roster).Select(place => NameOf(roster, place)).ToList() is [_, ..] voters)
             yield return Warning(
                 $"{HealthRules.Named("voter", voters)} missing from the metadata store",
-                "See 'eos qdb ls'. Start the node, or replace it. If it runs, see 'One node has lost its metadata' "
-                    + "in the runbook."
+                "See 'eos qdb ls'. Start or replace the node. If it is running, see 'One node has lost its metadata' in the runbook."
             );
         foreach (var info in roster.Running.Where(info => info.MemberTrouble.Length > 0))
             yield return Warning(
-                $"the metadata member on {info.Name} is not well: {info.MemberTrouble}",
+                $"the metadata member on {info.Name} is unhealthy: {info.MemberTrouble}",
                 "See 'eos qdb ls' and the node's log."
             );
         foreach (var info in roster.Running.Where(info => info.Problem.Length > 0))

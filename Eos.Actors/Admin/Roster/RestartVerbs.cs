@@ -34,7 +34,7 @@ internal static class RestartVerbs
                 [] => Refuse(Errno.NoEntry, $"there is no node '{arg}'; the nodes are {NamesOf(roster.NodeInfos)}"),
                 var several => Refuse(
                     Errno.Invalid,
-                    $"'{arg}' names several nodes: {string.Join(", ", several.Select(info => info.Place))}"
+                    $"'{arg}' matches several nodes: {string.Join(", ", several.Select(info => info.Place))}"
                 ),
             };
         });
@@ -44,22 +44,20 @@ internal static class RestartVerbs
         if (roster.Drains.TryGetValue(info.Place, out var drain))
             return WaitForClients(f.View, roster, info, drain) ?? Say($"success: {info.Name} is drained, and may stop");
         if (f.Has(Continued))
-            return Refuse(Errno.Interrupted, $"{info.Name} was resumed meanwhile");
+            return Refuse(Errno.Interrupted, $"{info.Name} was resumed during the drain");
 
         var missing = roster.NodeInfos.Where(other => other != info && StateOf(roster, other) != "up").ToList();
         if (missing is [var first, ..] && !f.Has("force"))
             return Refuse(
                 Errno.Busy,
-                $"{first.Name} is {StateOf(roster, first)}: without {info.Name} too, files or the majority may be "
-                    + "missing. Bring it back first, or use --force"
+                $"{first.Name} is {StateOf(roster, first)}: stopping {info.Name} too may make files unavailable or lose the voter majority. Bring {first.Name} back first, or use --force"
             );
 
         var voter = MemberHealthRules.UnreliableVoters(roster).FirstOrDefault(place => place != info.Place);
         if (voter is not null && roster.Members.Contains(info.Place) && !f.Has("force"))
             return Refuse(
                 Errno.Busy,
-                $"the metadata member on {MemberHealthRules.NameOf(roster, voter)} is not well: without {info.Name} "
-                    + "too, the majority may be missing. See 'eos health', or use --force"
+                $"the metadata member on {MemberHealthRules.NameOf(roster, voter)} is unhealthy: stopping {info.Name} too may lose the voter majority. See 'eos health', or use --force"
             );
 
         var begun = Revision.Set(NodeDrain.Section, info.Place, $"{new NodeDrain(f.Now, info.DataPlace)}");
@@ -119,7 +117,7 @@ internal static class RestartVerbs
     private static AdminVerdict Forget(AdminFacts f, RosterState roster, NodeInfo info)
     {
         if (roster.IsRunning(info))
-            return Refuse(Errno.Busy, $"{info.Name} runs: stop it first");
+            return Refuse(Errno.Busy, $"{info.Name} is running; stop it first");
         var forgotten = RevisionOf(RosterState.Forget(info), $"forget node {info.Name} ({info.Place})");
         return new Amend(
             forgotten.And(NodeDrain.Section, info.Place, null),

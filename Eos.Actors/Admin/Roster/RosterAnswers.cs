@@ -38,7 +38,7 @@ internal static class RosterAnswers
         if (late.Find(info => info.Problem.Length > 0) is { } stuck)
             return AdminVerdict.Refuse(
                 Errno.InputOutput,
-                $"{stuck.Name} can't {what}: {stuck.Problem}. Mend that, and run the command again"
+                $"{stuck.Name} can't {what}: {stuck.Problem}. Fix the problem and run the command again"
             );
         List<string> awaited = [.. late.Select(info => info.Name), .. roster.Starting];
         return awaited.Count == 0 ? null : Wait($"waiting for {string.Join(", ", awaited)} to {what}");
@@ -48,7 +48,7 @@ internal static class RosterAnswers
     public static AdminVerdict RefuseFor(IEnumerable<NodeInfo> away, string why) =>
         AdminVerdict.Refuse(
             Errno.Busy,
-            $"{why}: {NamesOf(away)}. Start it, or if it is gone for good, run 'eos node forget NODE'"
+            $"{why}: {NamesOf(away)}. Start the node, or if it is permanently lost, run 'eos node forget NODE'"
         );
 
     public static string NamesOf(IEnumerable<NodeInfo> infos) => string.Join(", ", infos.Select(info => info.Name));

@@ -19,7 +19,7 @@ internal static class RosterHealth
                 yield return Warning(
                     $"the TLS certificate of {info.Name} "
                         + (days < 0 ? "has expired" : $"expires within {days + 1} days"),
-                    "Replace its file; the node reads it again by itself."
+                    "Replace the certificate file; the node reloads it automatically."
                 );
         }
         if (roster.Running.Select(info => info.Authority).Where(one => one.Length > 0).Distinct().Count() > 1)
@@ -31,20 +31,19 @@ internal static class RosterHealth
         if (Named(info => info.IsRedisOpen) is { Length: > 0 } open)
             yield return Warning(
                 $"the Redis port of {open} lets callers without a password remove members",
-                "Add to the keytab of each node, and restart it: "
-                    + "eos.resp { password = \"32 CHARACTERS OR MORE\", require-password-for-localhost = on }"
+                "Add this to the keytab of each node, and restart the node: eos.resp { password = \"32 CHARACTERS OR MORE\", require-password-for-localhost = on }"
             );
         if (Named(info => info.IsFolderOpen) is { Length: > 0 } readable)
             yield return Warning(
-                $"other users can enter the data folder of {readable}",
-                "Give it to the node's user with mode 0700, and restart the node."
+                $"other users can access the data folder of {readable}",
+                "Make the node's user its owner, set mode 0700, and restart the node."
             );
         if (Named(info => roster.Drains.ContainsKey(info.Place)) is { Length: > 0 } drained)
-            yield return Warning($"clients are kept from {drained}", "After the restart, run 'eos node resume NODE'.");
+            yield return Warning($"a drain keeps clients away from {drained}", "After the restart, run 'eos node resume NODE'.");
         if (roster.Rotation?.Step == RotationStep.Offered)
-            yield return Warning("a rotation of the keys is not complete", "Run 'eos key rotate' again.");
+            yield return Warning("a key rotation is not complete", "Run 'eos key rotate' again.");
         if (roster.Rotation?.Step == RotationStep.InUse)
-            yield return Warning("the keys from before the rotation still count", "Run 'eos key retire'.");
+            yield return Warning("the keys from before the rotation are still valid", "Run 'eos key retire'.");
 
         string Named(Func<NodeInfo, bool> has) => RosterAnswers.NamesOf(roster.NodeInfos.Where(has));
     }

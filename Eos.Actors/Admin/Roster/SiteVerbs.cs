@@ -37,7 +37,7 @@ internal static class SiteVerbs
             {
                 (true, false) => "sites: the instance survives the loss of any one site",
                 (true, true) => $"sites: the instance survives the loss of {Join(true)}, but not of {Join(false)}",
-                _ => "sites: the instance survives the loss of no site",
+                _ => "sites: the instance would not survive the loss of any site",
             },
         ];
 
@@ -80,7 +80,7 @@ internal static class SiteVerbs
         if (site is not (Default or Sites.NoHome) && !names.Contains(site))
             return Refuse(
                 Errno.NoEntry,
-                $"no node is at '{site}': use {string.Join(", ", names.Append(Default))} or {Sites.NoHome}"
+                $"no node is at site '{site}'; use {string.Join(", ", names.Append(Default))} or {Sites.NoHome}"
             );
         var named = site == Default ? null : site;
         var home = Sites.Of(roster with { NamedHome = named ?? "" }).Home;

@@ -33,7 +33,7 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
 
         var known = await CheckAsync(DegradedFiles.Sources(absent), Facts.Settings.RequestDeadline / 2);
         if (known is Unknown)
-            return Busy($"too many files lack copies to check whether {node.Name} may stop");
+            return Busy($"cannot check whether {node.Name} may stop, because too many files lack copies");
         if (known is Refused)
             return known;
 

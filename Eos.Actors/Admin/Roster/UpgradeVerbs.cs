@@ -45,9 +45,9 @@ internal static class UpgradeVerbs
     private static (string State, string Advice) ProgressOf(RosterState roster)
     {
         if (roster.NodeInfos.DistinctBy(info => (info.Version, info.Levels)).Count() > 1)
-            return ("mixed", "the nodes have different versions, and each can go back");
+            return ("mixed", "the nodes have different versions, and each can be rolled back");
         return NewestFormat(roster) > roster.Format
-            ? ("ready", $"'eos upgrade finish' begins format {NewestFormat(roster)}; until then each node can go back")
+            ? ("ready", $"'eos upgrade finish' switches to format {NewestFormat(roster)}; until then each node can be rolled back")
             : ("finished", "all nodes have the same version");
     }
 
@@ -60,13 +60,13 @@ internal static class UpgradeVerbs
 
         // An offline node may return with the earlier version, regardless of its node info.
         if (roster.Away.Any())
-            return RefuseFor(roster.Away, "all nodes must run, and one is away");
+            return RefuseFor(roster.Away, "all nodes must be running, but a node is offline");
         if (roster.NodeInfos.Where(info => !info.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)
-            return Refuse(Errno.Busy, $"format {format} is not known to {NamesOf(earlier)}: upgrade all nodes first");
+            return Refuse(Errno.Busy, $"format {format} is not supported by {NamesOf(earlier)}; upgrade all nodes first");
         return WaitForNodes(roster, _ => true, "start")
             ?? Begin(
                 RevisionOf(RosterState.WriteFormat(format), $"begin format {format}"),
-                $"waiting for the nodes to begin format {format}"
+                $"waiting for the nodes to switch to format {format}"
             );
     }
 

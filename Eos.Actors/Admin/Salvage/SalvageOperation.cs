@@ -58,7 +58,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
             Timeout
         );
         if (lists.FirstOrDefault(list => !list.IsDone) is { } silent)
-            return Refuse(Errno.TryAgain, $"filesystem {silent.Fs} does not list its files: {silent.Text}");
+            return Refuse(Errno.TryAgain, $"filesystem {silent.Fs} failed to list its files: {silent.Text}");
         if (
             await Context.ReadRowsAsync(NamespaceIndex.Files, default, NamespaceIndex.Key(new FileId(after)), PageFiles)
             is not { } rows
@@ -125,8 +125,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         if (last != ulong.MaxValue)
             return new Report(Op, [.. records], [last.ToString(CultureInfo.InvariantCulture)]);
         var warning =
-            $"these filesystems do not serve, and were not compared: {string.Join(' ', _away.Order().Take(100))}. "
-            + "Name those that were retired or lost with --gone";
+            $"these filesystems are offline and were not compared: {string.Join(' ', _away.Order().Take(100))}. Specify those that were retired or lost with --gone";
         return new Report(Op, [.. records], _away.Count == 0 ? [""] : ["", warning]);
     }
 
@@ -251,7 +250,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         );
         var (place, end) = made is Done ? await KnowAsync(Folder) : new(made);
         _lostAndFound = end is null ? place.Directory : null;
-        return end is null ? null : (end as Refused)?.Text ?? $"{Folder} does not answer";
+        return end is null ? null : (end as Refused)?.Text ?? $"{Folder} does not respond";
     }
 
     private static AdminRecord WithOutcome(AdminRecord record, DirectoryProtocol.IReply? reply) =>

@@ -41,7 +41,7 @@ internal static class ConvertVerbs
     {
         var now = file.Content.Layout;
         if (file.Content.Locations.IsEmpty)
-            return ("", new Refusal(Errno.NoDevice, "it has no bytes to store in another way"));
+            return ("", new Refusal(Errno.NoDevice, "the file has no data on disk to convert"));
         if (f.Word(4) is { Length: > 0 } name)
         {
             if (!ChecksumNames.TryParse(name, out var type) || !ChecksumStream.Knows(type))
@@ -66,7 +66,7 @@ internal static class ConvertVerbs
         {
             ["list"] => ServiceVerbs.Read(f, Service, status => List(f, status)),
             ["set", var setting] => ServiceVerbs.Configure(Service, setting),
-            _ => Refuse(Errno.Invalid, "convert config takes: list, or set KEY=VALUE"),
+            _ => Refuse(Errno.Invalid, "convert config takes 'list' or 'set KEY=VALUE'"),
         };
 
     private static AdminVerdict List(AdminFacts f, ServiceStatus status)

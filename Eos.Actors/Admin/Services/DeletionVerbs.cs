@@ -17,7 +17,7 @@ internal static class DeletionVerbs
     public static IEnumerable<HealthProblem> Problems(DeletionPause pause)
     {
         if (pause.IsStarting)
-            yield return Warning("this node has not read yet whether deletion is paused", "Ask again in a moment.") with
+            yield return Warning("this node has not yet checked whether deletion is paused", "Try again in a moment.") with
             {
                 IsTransient = true,
             };
@@ -33,8 +33,8 @@ internal static class DeletionVerbs
                 $"nothing expires, because the clock of {clock.Node} has jumped {Math.Abs(clock.Jump)} s "
                     + (clock.Jump > 0 ? "forward" : "back"),
                 clock.NeedsRelease
-                    ? "When the time is right, run 'eos service release'."
-                    : "Set it back, and expiry continues. If the new time is right, run 'eos service release'."
+                    ? "When the time is correct, run 'eos service release'."
+                    : "Set the clock back to resume expiry. If the new time is correct, run 'eos service release'."
             );
         if (FindDisagreement(pause) is { } clocks)
             yield return Warning(
@@ -46,7 +46,7 @@ internal static class DeletionVerbs
     private static AdminVerdict Release(DeletionPause pause)
     {
         if (pause.IsStarting)
-            return Refuse(Errno.TryAgain, "the node is starting");
+            return Refuse(Errno.TryAgain, "the node is still starting; try again in a moment");
 
         var text = FindDisagreement(pause) is { } clocks
             ? $"success: automatic deletion is released, but nothing expires while {clocks}"

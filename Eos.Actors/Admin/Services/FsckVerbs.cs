@@ -48,7 +48,7 @@ internal static class FsckVerbs
                 _ => ("verify and repair", null),
                 facts
             ))
-            : Refuse(Errno.Invalid, "the repair is off: run 'service config repair status=on'");
+            : Refuse(Errno.Invalid, "the repair service is off; run 'service config repair status=on'");
 
     private static AdminVerdict Clean(AdminFacts f) =>
         ServiceKeys.IsOn(f.Instance, "fsck.collect")

@@ -24,7 +24,7 @@ internal static class GroupServiceVerbs
     private static AdminVerdict InSpace(AdminFacts f, string verb, Func<AdminVerdict> decide)
     {
         if (f.Word(0) != verb || f.Request.Arguments.Length != 2)
-            return Refuse(Errno.Invalid, $"space {f.Request.Verb} takes: {verb} SPACE");
+            return Refuse(Errno.Invalid, $"usage: space {f.Request.Verb} {verb} SPACE");
         return SpaceVerbs.Exists(f, f.Word(1)) ? decide() : SpaceVerbs.Unknown(f.Word(1));
     }
 
@@ -101,7 +101,7 @@ internal static class GroupServiceVerbs
             .ToList();
         return Change(
             _ => groups.Aggregate(Revision.None, (all, group) => all.Join(GroupVerbs.WithStatus(f, group, "drain"))),
-            $"success: {groups.Count} group(s) are drained anew"
+            $"success: restarted the drain of {groups.Count} group(s)"
         );
     }
 

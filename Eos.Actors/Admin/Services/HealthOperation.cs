@@ -28,7 +28,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var stored = Stored?.HoldsFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
         var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
         if (backups is not InstanceProtocol.Rows rows)
-            return new Unknown(Op, "the metadata store does not answer");
+            return new Unknown(Op, "the metadata store does not respond");
 
         var report = new HealthReport(Op, services, [])
         {

@@ -12,7 +12,7 @@ internal static class HealthRules
 {
     private const int MaxNamed = 5;
 
-    private const string NoRepair = "Bring the disks back: without a Raft group, nothing repairs files.";
+    private const string NoRepair = "Bring the disks back: without a Raft group, files are not repaired.";
 
     /// <summary>The used fraction of a group's capacity at which it counts as nearly full.</summary>
     private const double NearlyFull = 0.95;
@@ -65,15 +65,15 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "files",
                 "files are still being counted",
-                "More of them may be affected."
+                "More files may be affected."
             );
         var repair = report.Find("repair");
         if (report.FilesThatAre(FileState.Degraded) is > 0 and var degraded)
         {
             var advice = repair switch
             {
-                { State: "running" } => "The repair is running: 'eos service ls'.",
-                { State: "idle", Failures: [.., var last] } => $"The last repair has failed: {last.Text}.",
+                { State: "running" } => "The repair is running; see 'eos service ls'.",
+                { State: "idle", Failures: [.., var last] } => $"The last repair failed: {last.Text}.",
                 _ => report.HasRepair ? "List them with 'eos health files'." : NoRepair,
             };
             yield return new(HealthLevel.Warning, "files", $"{Files(degraded)} degraded", advice);
@@ -84,7 +84,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "files",
                 $"{Files(crowded)} crowded on one node",
-                "The repair spreads their copies when another node takes files: 'eos health files crowded'."
+                "The repair spreads their copies once another node accepts files; see 'eos health files crowded'."
             );
         if (repair?.State == "off")
             yield return new(
@@ -121,7 +121,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{Named("filesystem", away[true])} broken: {first}",
-                "Mend the mount, or mount an empty disk and run 'eos fs replace ID', or run 'eos fs retire ID'."
+                "Fix the mount, or mount an empty disk and run 'eos fs replace ID', or run 'eos fs retire ID'."
             );
         }
 
@@ -131,7 +131,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{Named("filesystem", mounted)} mounted read-only",
-                "See the kernel's log, and mount the disk again or drain it."
+                "Check the kernel log, then remount the disk or drain it."
             );
 
         var dead = absent
@@ -151,7 +151,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{Named("filesystem", away[false])} offline",
-                hasRepair ? "Start the node; else the repair begins after the grace time." : NoRepair
+                hasRepair ? "Start the node; otherwise the repair begins after the grace time." : NoRepair
             );
     }
 
@@ -184,7 +184,7 @@ internal static class HealthRules
                 "Add filesystems, or remove files."
             );
         if (!places.View.Filesystems.Keys.Any(fs => places.Of(fs).IsWritable))
-            yield return new(HealthLevel.Fail, "placement", "no filesystem takes new files", "See 'eos fs ls'.");
+            yield return new(HealthLevel.Fail, "placement", "no filesystem accepts new files", "See 'eos fs ls'.");
     }
 
     private static string Files(long count) => count == 1 ? "1 file is" : $"{count} files are";

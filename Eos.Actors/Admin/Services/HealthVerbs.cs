@@ -75,7 +75,7 @@ internal static class HealthVerbs
 
             var at = sources.FindIndex(source => DegradedFiles.NameOf(source) == name);
             if (at < 0)
-                return Refuse(Errno.TryAgain, "a filesystem has returned meanwhile: list the files again");
+                return Refuse(Errno.TryAgain, "a filesystem came back online during the listing; list the files again");
 
             var page = (SourcePage)
                 await new SourceReader(sources[at], Convert.FromHexString(hex), asked.Request.Head, Facts).RunAsync(

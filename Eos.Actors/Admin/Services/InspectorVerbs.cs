@@ -111,7 +111,7 @@ internal static class InspectorVerbs
 
             var rows = await Context.ReadRowsAsync(ServiceRows.Passes, ServiceRows.Key(Service, Source), default, 1);
             if (rows is not { Rows: [var row] })
-                return Refuse(Errno.NoData, $"nothing is scanned yet: see 'space config {space} space.inspector=on'");
+                return Refuse(Errno.NoData, $"nothing has been scanned yet; enable the inspector with 'space config {space} space.inspector=on'");
 
             var pass = ServiceRows.Decode<PassRecord>(row);
             var records = Records(asked, space, asked.Has("current") ? pass.Counts : pass.LastCounts)

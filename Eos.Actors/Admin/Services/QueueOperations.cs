@@ -33,14 +33,14 @@ internal sealed class SubmitOperation(
             await Context.ReadRowsAsync(ServiceRows.Jobs, ServiceRows.Key(service, file.Id, ""), default, 1)
             is not { } there
         )
-            return Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
+            return Refuse(Errno.NotSupported, "this instance has no indexes, which the background services require");
         if (there.Rows is [var row] && StoredJob.Codec.Decode(row.Value).By != Op)
             return Refuse(Errno.Busy, $"{real}: already scheduled file");
 
         var job = new StoredJob(file.Id, "", text, file.Open, Op) { IsSmall = StoredJob.IsOfSmall(file) };
         var change = new RunnerProtocol.ChangeJobs(service, [job], []);
         if (!await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience))
-            return new Unknown(Op, "the master has not answered");
+            return new Unknown(Op, "the master did not respond");
         return new Report(Op, [AdminRecord.Empty.Add("fxid", file.Id.ToString()).Add("job", text)], []);
     }
 }
@@ -61,7 +61,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         if (asked.Word(1) is { Length: > 0 } fxid)
         {
             if (!ulong.TryParse(fxid, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number))
-                return Refuse(Errno.Invalid, $"'{fxid}' is no fxid");
+                return Refuse(Errno.Invalid, $"'{fxid}' is not a valid fxid");
             prefix = ServiceRows.Key(service, new FileId(number), "");
         }
 
@@ -80,7 +80,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
 
         var removal = new RunnerProtocol.ChangeJobs(service, [], [.. jobs]);
         if (clears && jobs.Count > 0 && !await RunnerProtocol.SendAsync(Context, removal, Facts.Settings.NodePatience))
-            return new Unknown(Op, "the master has not answered");
+            return new Unknown(Op, "the master did not respond");
 
         if (!clears && !hasMore && service == RunnerProtocol.Converter && asked.Word(1).Length == 0)
             jobs.AddRange(await ReadLruConversionsAsync());
@@ -112,13 +112,13 @@ internal sealed class ReleaseOperation(AdminFacts asked, string[] services, Oper
     protected override async Task<IFinal> RunAsync()
     {
         if (await ServiceRows.ReadServicesAsync(Context) is null)
-            return Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
+            return Refuse(Errno.NotSupported, "this instance has no indexes, which the background services require");
 
         foreach (var service in services)
         {
             var release = new RunnerProtocol.ChangeJobs(service, [], []) { Releases = true };
             if (!await RunnerProtocol.SendAsync(Context, release, Facts.Settings.NodePatience))
-                return new Unknown(Op, "the master has not answered");
+                return new Unknown(Op, "the master did not respond");
         }
 
         return new Report(Op, [], [$"success: gave up the running jobs of {string.Join(", ", services)}"]);

@@ -41,7 +41,7 @@ internal static class ServiceVerbs
     public static AdminVerdict Configure(string service, string setting)
     {
         if (setting.Split('=', 2) is not [var key, var value])
-            return Refuse(Errno.Invalid, $"'{setting}' is not KEY=VALUE");
+            return Refuse(Errno.Invalid, $"'{setting}' is not of the form KEY=VALUE");
         if (ServiceKeys.Check(service, key, value) is { } bad)
             return Refuse(bad.Why, bad.Text);
         return Change(now => ServiceKeys.Set(now, service, key, value), $"success: {service} has {key}={value}");
@@ -59,7 +59,7 @@ internal static class ServiceVerbs
     private static AdminVerdict Queue(AdminFacts f, bool clears) =>
         f.Word(0) is RunnerProtocol.Converter or RunnerProtocol.Clone or RunnerProtocol.Repair or RunnerProtocol.Fsck
             ? Run(facts => new QueueOperation(f, clears, facts))
-            : Refuse(Errno.Invalid, $"'{f.Word(0)}' has no queue: converter, clone and repair have");
+            : Refuse(Errno.Invalid, $"'{f.Word(0)}' has no queue; use converter, clone, repair or fsck");
 
     private static AdminVerdict NsDrain(AdminFacts f) =>
         f.Request.Arguments switch
@@ -68,7 +68,7 @@ internal static class ServiceVerbs
                 ServiceKeys.KeysOf("drain").Select(key => $"{key}={ServiceKeys.Text(f.Instance, $"drain.{key}")}")
             ),
             ["set", var setting] => Configure("drain", setting),
-            _ => Refuse(Errno.Invalid, "ns drain takes: list, or set KEY=VALUE"),
+            _ => Refuse(Errno.Invalid, "ns drain takes 'list' or 'set KEY=VALUE'"),
         };
 
     private static AdminVerdict NsTracker(AdminFacts f)
@@ -96,7 +96,7 @@ internal static class ServiceVerbs
             "balance" => decide(["balancer", "groupbalancer", "geobalancer"]),
             "fsck" => decide([RunnerProtocol.Fsck]),
             "convert" => decide([RunnerProtocol.Converter]),
-            _ => Refuse(Errno.Invalid, "--name is drain, balance, fsck or convert"),
+            _ => Refuse(Errno.Invalid, "--name must be drain, balance, fsck or convert"),
         };
 
     private static AdminRecord RecordOf(ServiceStatus status) =>
@@ -152,6 +152,6 @@ internal static class ServiceVerbs
         protected override async Task<IFinal> RunAsync() =>
             await ServiceRows.ReadServicesAsync(Context) is { } all
                 ? await new AdminOperation(asked.Request, decide(all), Who, Facts).RunAsync(Context)
-                : Refuse(Errno.NotSupported, "this instance has no indexes, so no service goes through its files");
+                : Refuse(Errno.NotSupported, "this instance has no indexes, which the background services require");
     }
 }

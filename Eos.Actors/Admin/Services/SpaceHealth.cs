@@ -24,7 +24,7 @@ internal static class SpaceHealth
                     HealthLevel.Fail,
                     "placement",
                     $"space {name} is full: it has reached its nominal size",
-                    $"Remove files, or raise it with 'eos space config {name} space.nominalsize=SIZE'."
+                    $"Remove files, or raise the limit with 'eos space config {name} space.nominalsize=SIZE'."
                 );
             else if (LacksRoom(space, choice.Layout, places, 0))
                 yield return Full(HealthLevel.Fail, $"space {name} is full");

@@ -19,12 +19,12 @@ internal sealed class StraysOperation(AdminFacts asked, bool cleans, OperationFa
     {
         var hex = asked.Option("after");
         if (hex.Length % 2 != 0 || !hex.All(char.IsAsciiHexDigit))
-            return Refuse(Errno.Invalid, $"'{hex}' is no position");
+            return Refuse(Errno.Invalid, $"'{hex}' is not a valid page position");
 
         var page = await Context.ReadRowsAsync(ServiceRows.Strays, default, Convert.FromHexString(hex), PageSize);
         var strays = page?.Rows.Select(Stray.Read).Where(stray => !cleans || IsCleaned(stray)).ToList() ?? [];
         if (cleans && strays.Count > 0 && !await QueueAsync(strays))
-            return new Unknown(Op, "the master has not answered");
+            return new Unknown(Op, "the master did not respond");
 
         var records = strays.Select(stray =>
             AdminRecord.Empty.Add("fxid", stray.File.ToString()).Add("faults", $"{stray.Fs}:{stray.Tag}")

@@ -19,7 +19,7 @@ internal static class MirrorVerbs
             top.SettingsIn(now)?.State == TreeState.Following || !f.Has("from")
                 ? Revision.Refuse(
                     f.Has("from") ? Errno.Exists : Errno.Invalid,
-                    $"{top.Path}: needs --from, and must not be a mirror yet"
+                    $"{top.Path}: mirror add needs --from and a tree that is not already a mirror"
                 )
                 : Link(f, top, now, follows: true)
         ),
@@ -37,7 +37,7 @@ internal static class MirrorVerbs
                 not { IsClosed: true } => top.NoTree,
                 { State: TreeState.Following } => Revision.Refuse(
                     Errno.Invalid,
-                    $"{top.Path}: is a mirror, and takes no writes"
+                    $"{top.Path}: is a mirror, so it is already read-only"
                 ),
                 var tree => top.Set(tree with { State = TreeState.Demoted }),
             }),
@@ -73,7 +73,7 @@ internal static class MirrorVerbs
         );
 
     private static Revision NoMirror(TreeTop top) =>
-        Revision.Refuse(Errno.NoEntry, $"{top.Path}: is no mirror: see 'eos mirror status'");
+        Revision.Refuse(Errno.NoEntry, $"{top.Path}: is not a mirror; see 'eos mirror status'");
 
     private static Revision WithMirror(TreeTop top, InstanceState now, Func<MirrorSettings, MirrorSettings> change) =>
         MirrorSettings.Of(now, top.Id) is { } mirror ? change(mirror).Into(Revision.None, top.Id) : NoMirror(top);
@@ -107,11 +107,11 @@ internal static class MirrorVerbs
 
     private static Refusal? Validate(MirrorSettings mirror, string token) =>
         mirror.Endpoints.IsEmpty || !mirror.Path.StartsWith('/') || token.Length == 0
-            ? new(Errno.Invalid, "the other site needs --from, the absolute path of its tree, and --token-file")
+            ? new(Errno.Invalid, "specify the other site with --from, the absolute path of its tree, and --token-file")
         : mirror.Endpoints.FirstOrDefault(text => !IsEndpoint(text)) is { } wrong
             ? new(Errno.Invalid, $"'{wrong}' is neither http://HOST:PORT nor https://HOST:PORT")
         : mirror.Authority.Length > 0 && !IsCertificate(mirror.Authority)
-            ? new(Errno.Invalid, "the authority is no certificate in PEM")
+            ? new(Errno.Invalid, "the certificate authority is not a valid PEM certificate")
         : null;
 
     private static bool IsEndpoint(string text) =>
@@ -152,11 +152,11 @@ internal static class MirrorVerbs
                     { State: TreeState.Writable } => Revision.None,
                     { State: TreeState.Demoted } when !f.Has("force") => Revision.Refuse(
                         Errno.Busy,
-                        $"{top.Path}: is demoted and follows no site: run 'eos mirror follow', or add --force"
+                        $"{top.Path}: is demoted and does not follow a site; run 'eos mirror follow', or add --force"
                     ),
                     _ when !f.Has("force") && view is not { IsDrained: true } => Revision.Refuse(
                         Errno.TryAgain,
-                        $"{top.Path}: {view?.WhyNotDrained}; --force does not wait"
+                        $"{top.Path}: {view?.WhyNotDrained}; use --force to promote without waiting"
                     ),
                     var tree => top.Set(
                         tree with

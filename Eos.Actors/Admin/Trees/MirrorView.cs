@@ -78,7 +78,7 @@ internal sealed record MirrorView(
             yield return new(
                 HealthLevel.Warning,
                 Section,
-                $"the notifications of bucket {bucket} are not delivered: {status.Error}",
+                $"the notifications of bucket {bucket} are not being delivered: {status.Error}",
                 "Check the URLs in 'eos webhook ls'."
             );
         if (status is not null && now.Seconds - status.LostAt < TimeSpan.SecondsPerDay)
@@ -86,7 +86,7 @@ internal sealed record MirrorView(
                 HealthLevel.Warning,
                 Section,
                 $"notifications of bucket {bucket} were lost within the last day",
-                "Their receivers must list the bucket."
+                "The receivers must list the bucket to catch up."
             );
     }
 
@@ -96,7 +96,7 @@ internal sealed record MirrorView(
             yield return new(
                 HealthLevel.Warning,
                 Section,
-                $"{Path} is demoted, and takes no writes",
+                $"{Path} is demoted and does not accept writes",
                 "Run 'eos mirror follow' or 'eos mirror promote'."
             );
         else if ((long)Lag > (Status.Error.Length > 0 ? MaxFailing : MaxLag))

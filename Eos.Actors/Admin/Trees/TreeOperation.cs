@@ -13,7 +13,7 @@ internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId Mark, bo
 {
     public string Key => TreeSettings.KeyOf(Id);
 
-    public Revision NoTree => Revision.Refuse(Errno.NoEntry, $"{Path}: is not the top of a tree: see 'eos tree ls'");
+    public Revision NoTree => Revision.Refuse(Errno.NoEntry, $"{Path}: is not the top of a tree; see 'eos tree ls'");
 
     public TreeSettings? SettingsIn(InstanceState now) =>
         now[TreeSettings.Section, Key] is { } text ? TreeSettings.Parse(text) : null;
@@ -88,7 +88,7 @@ internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<I
     {
         var text = asked.Word(0);
         if (Facts.Roster() is null)
-            return Refuse(Errno.NotSupported, "trees need an instance with a metadata store of its own");
+            return Refuse(Errno.NotSupported, "trees require an instance with its own metadata store");
         if (text.Length == 0)
             return await run(this);
 

@@ -56,15 +56,15 @@ internal static class TreeVerbs
             { } => Revision.None,
             _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.Mark)] is not null => Revision.Refuse(
                 Errno.Invalid,
-                $"{top.Path}: lies in a tree, or in a bucket with notifications"
+                $"{top.Path}: is inside a tree or a bucket with notifications"
             ),
             _ when top.HasProc => Revision.Refuse(
                 Errno.Invalid,
-                $"{top.Path}: a tree cannot include the instance's proc directory, or lie in it"
+                $"{top.Path}: a tree cannot contain the instance's proc directory or be inside it"
             ),
             _ when now.Section(TreeSettings.Section).Count >= TreeSettings.MaxTrees => Revision.Refuse(
                 Errno.NoSpace,
-                $"an instance has at most {TreeSettings.MaxTrees} trees"
+                $"an instance can have at most {TreeSettings.MaxTrees} trees"
             ),
             _ => top.Set(new(TreeState.Writable) { Number = now.Changes + 1 }),
         };
@@ -75,7 +75,7 @@ internal static class TreeVerbs
             null => top.NoTree,
             _ when now[MirrorSettings.Section, top.Key] is not null => Revision.Refuse(
                 Errno.Busy,
-                $"{top.Path}: run 'eos mirror rm' first"
+                $"{top.Path}: is mirrored; run 'eos mirror rm' first"
             ),
             var tree => top.Set(End(top, tree, now)),
         };
@@ -155,7 +155,7 @@ internal static class TreeVerbs
             name.Length is 0 or > MaxWebhookName
             || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
         )
-            return AdminVerdict.Refuse(Errno.Invalid, $"a name has 1 to {MaxWebhookName} letters, digits, '-' and '_'");
+            return AdminVerdict.Refuse(Errno.Invalid, $"a webhook name must consist of 1 to {MaxWebhookName} letters, digits, '-' and '_'");
         return
             url.Length <= MaxUrl
             && Uri.TryCreate(url, UriKind.Absolute, out var parsed)
@@ -168,6 +168,6 @@ internal static class TreeVerbs
                     },
                 $"success: buckets can notify {NotificationRule.ArnOf(name)}"
             )
-            : AdminVerdict.Refuse(Errno.Invalid, "the URL begins with http:// or https://, and has no user name");
+            : AdminVerdict.Refuse(Errno.Invalid, $"the URL must start with http:// or https://, contain no user name, and have at most {MaxUrl} characters");
     }
 }

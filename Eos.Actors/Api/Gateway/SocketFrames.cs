@@ -38,7 +38,7 @@ public static class SocketFrames
     public static byte[] Encode(object message) =>
         ClientMessages.Table.Find(message.GetType()) is { } row
             ? Write(Encoding.ASCII.GetBytes(row.Name), row.Encode(message))
-            : throw new ArgumentException($"{message.GetType().Name} does not travel", nameof(message));
+            : throw new ArgumentException($"{message.GetType().Name} is not a client protocol message", nameof(message));
 
     public static byte[] OfTicket(string ticket) => Write([], Encoding.ASCII.GetBytes(ticket));
 
@@ -57,7 +57,7 @@ public static class SocketFrames
             return null;
         var (length, manifest) = ReadHeader(header);
         if (length > max)
-            throw new InvalidDataException($"a frame of {length} bytes");
+            throw new InvalidDataException($"frame length {length} exceeds the limit of {max} bytes");
         var rest = new byte[length];
         if (
             await stream.ReadAtLeastAsync(rest, length, throwOnEndOfStream: false, cancel).ConfigureAwait(false)
@@ -75,7 +75,7 @@ public static class SocketFrames
         var manifest = header[4];
         return length >= manifest && length <= Most
             ? (length, manifest)
-            : throw new InvalidDataException($"a frame of {length} bytes");
+            : throw new InvalidDataException($"invalid frame length {length}");
     }
 
     /// <summary>Decodes the message or ticket that follows a frame header.</summary>

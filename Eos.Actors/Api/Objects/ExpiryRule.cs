@@ -43,9 +43,9 @@ internal sealed record ExpiryRule(string Id, string Prefix)
     {
         var all = lifecycle.Elements("Rule").Select(Parse).ToList();
         if (all.Count == 0)
-            throw new EosException(Errno.BadMessage, "a lifecycle has one or more rules");
+            throw new EosException(Errno.BadMessage, "a lifecycle configuration must have at least one rule");
         if (all.Exists(rule => rule.Id.Length > 255) || all.DistinctBy(rule => rule.Id).Count() < all.Count)
-            throw new EosException(Errno.Invalid, "the ids of rules differ, and have at most 255 characters");
+            throw new EosException(Errno.Invalid, "rule ids must be unique and at most 255 characters long");
     }
 
     /// <summary>Parses the enabled rules of a stored lifecycle configuration, skipping invalid ones.</summary>
@@ -89,21 +89,21 @@ internal sealed record ExpiryRule(string Id, string Prefix)
     private static ExpiryRule Parse(XElement rule)
     {
         if ((string?)S3Schema.Check(rule).Element("Status") is not ("Enabled" or "Disabled"))
-            throw new EosException(Errno.BadMessage, "a rule has the Status Enabled or Disabled");
+            throw new EosException(Errno.BadMessage, "the Status of a rule must be Enabled or Disabled");
         if (rule.Elements().Any(part => part.Name.LocalName.EndsWith("Transition", StringComparison.Ordinal)))
-            throw new EosException(Errno.NotSupported, "there is one storage class, and no transition");
+            throw new EosException(Errno.NotSupported, "transitions are not supported because there is only one storage class");
         var filter = rule.Element("Filter")?.Element("And") ?? rule.Element("Filter") ?? rule;
         var (current, others) = (rule.Element("Expiration"), rule.Element("NoncurrentVersionExpiration"));
         var uploads = rule.Element("AbortIncompleteMultipartUpload");
         if ((current ?? others ?? uploads) is null || current?.Elements().Count() is 0 or > 1)
-            throw new EosException(Errno.BadMessage, "a rule says what expires, and its Expiration in one way");
+            throw new EosException(Errno.BadMessage, "a rule must specify what expires, and its Expiration must have exactly one element");
         if (filter != rule && (rule.Element("Prefix") is not null || rule.Element("Filter")!.Elements().Count() > 1))
-            throw new EosException(Errno.BadMessage, "a rule has one filter; several conditions stand in And");
+            throw new EosException(Errno.BadMessage, "a rule may have only one filter; combine several conditions with And");
         if (
             filter is { Name.LocalName: "And", HasElements: false }
             || filter.Elements("Tag").Any(tag => tag.Element("Key") is null)
         )
-            throw new EosException(Errno.BadMessage, "And needs a condition, and Tag a Key");
+            throw new EosException(Errno.BadMessage, "And must contain a condition, and Tag must contain a Key");
         return new ExpiryRule((string?)rule.Element("ID") ?? "", (string?)filter.Element("Prefix") ?? "")
         {
             Tags =
@@ -132,12 +132,12 @@ internal sealed record ExpiryRule(string Id, string Prefix)
             && number >= least
             && number <= max
             ? number
-            : throw new EosException(Errno.Invalid, $"{name} is a number from {least} to {max}");
+            : throw new EosException(Errno.Invalid, $"{name} must be a number from {least} to {max}");
     }
 
     private static DateTimeOffset Midnight(string text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date)
         && date.UtcDateTime.TimeOfDay == TimeSpan.Zero
             ? date
-            : throw new EosException(Errno.Invalid, "Date is a midnight of UTC");
+            : throw new EosException(Errno.Invalid, "Date must be at midnight UTC");
 }

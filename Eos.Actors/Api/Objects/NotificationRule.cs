@@ -39,7 +39,7 @@ internal sealed record NotificationRule(
             .ToList();
         return rules.Count <= MaxRules
             ? rules
-            : throw new EosException(Errno.Invalid, $"a bucket has at most {MaxRules} notifications");
+            : throw new EosException(Errno.Invalid, $"a bucket may have at most {MaxRules} notifications");
     }
 
     public bool Matches(string name, string key) =>
@@ -53,17 +53,17 @@ internal sealed record NotificationRule(
     {
         var arn = (string?)(rule.Element("Queue") ?? rule.Element("Topic")) ?? "";
         if (arn.Split(':') is not ["arn", _, "sqs" or "sns", _, { Length: > 0 } webhook, "webhook"])
-            throw new EosException(Errno.Invalid, $"'{arn}' is no destination such as {ArnOf("NAME")}");
+            throw new EosException(Errno.Invalid, $"'{arn}' is not a valid destination; use {ArnOf("NAME")}");
         var events = rule.Elements("Event").Select(one => one.Value).ToList();
         if (events.Count == 0 || events.Except(Known.Select(name => $"s3:{name}")).Any())
-            throw new EosException(Errno.Invalid, $"the events are one or more of s3:{string.Join(", s3:", Known)}");
+            throw new EosException(Errno.Invalid, $"the events must be one or more of s3:{string.Join(", s3:", Known)}");
         var filters = rule.Descendants("FilterRule")
             .ToLookup(
                 one => ((string?)one.Element("Name"))?.ToUpperInvariant(),
                 one => (string?)one.Element("Value") ?? ""
             );
         if (filters.Any(alike => alike.Key is not ("PREFIX" or "SUFFIX") || alike.Count() > 1))
-            throw new EosException(Errno.Invalid, "a filter has at most one prefix and one suffix");
+            throw new EosException(Errno.Invalid, "a filter may contain only one prefix rule and one suffix rule");
         return new(
             (string?)rule.Element("Id") ?? "",
             webhook,

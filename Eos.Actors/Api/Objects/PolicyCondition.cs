@@ -77,7 +77,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
                 || name.StartsWith("ForAllValues:", StringComparison.Ordinal),
         };
         return values.FirstOrDefault(value => test.Compare(value, "") is null) is { } wrong
-            ? throw PolicyParser.Malformed($"'{name}' is no known operator, or does not take '{wrong}'")
+            ? throw PolicyParser.Malformed($"the operator '{name}' is unknown or does not accept the value '{wrong}'")
             : test;
     }
 

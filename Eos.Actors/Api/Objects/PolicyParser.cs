@@ -35,14 +35,14 @@ internal static class PolicyParser
             );
             var root = Fields(document.RootElement, "Version", "Id", "Statement");
             if (root.TryGetValue("Version", out var version) && $"{version}" is not ("2012-10-17" or "2008-10-17"))
-                throw Malformed("Version is 2012-10-17");
+                throw Malformed("Version must be 2012-10-17 or 2008-10-17");
             return root.TryGetValue("Statement", out var statements)
                 ? new([.. Items(statements).Select(one => StatementOf(Fields(one, StatementFields), bucket))])
                 : throw Malformed("Statement is missing");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw Malformed($"it is no JSON of a policy: {error.Message}");
+            throw Malformed($"the text is not a valid JSON policy: {error.Message}");
         }
     }
 
@@ -52,10 +52,10 @@ internal static class PolicyParser
     {
         var effect = fields.TryGetValue("Effect", out var given) ? $"{given}" : "";
         if (effect is not ("Allow" or "Deny"))
-            throw Malformed("Effect is Allow or Deny");
+            throw Malformed("Effect must be Allow or Deny");
         var principals = List("Principal", PrincipalsOf);
         if (effect == "Allow" && principals.IsNegated)
-            throw Malformed("NotPrincipal goes with Deny only");
+            throw Malformed("NotPrincipal is allowed only with Deny");
         var conditions = fields.TryGetValue("Condition", out var tests)
             ? tests
                 .EnumerateObject()
@@ -75,18 +75,18 @@ internal static class PolicyParser
         PolicyList List(string name, Func<JsonElement, IEnumerable<string>> read) =>
             fields.ContainsKey(name) != fields.TryGetValue($"Not{name}", out var negated)
                 ? new([.. read(fields.GetValueOrDefault(name, negated))], !fields.ContainsKey(name))
-                : throw Malformed($"a statement has either {name} or Not{name}");
+                : throw Malformed($"a statement must have exactly one of {name} and Not{name}");
     }
 
     private static string ActionOf(string text) =>
         text == "*" || text.StartsWith("s3:", StringComparison.OrdinalIgnoreCase)
             ? text
-            : throw Malformed($"'{text}' is no action of S3");
+            : throw Malformed($"'{text}' is not an S3 action");
 
     private static IEnumerable<string> PrincipalsOf(JsonElement value) =>
         value.ValueKind == JsonValueKind.Object
             ? Fields(value, "AWS", "CanonicalUser").Values.SelectMany(names => Texts(names)).Select(PrincipalOf)
-            : [$"{value}" == "*" ? "*" : throw Malformed("a principal is \"*\", or has AWS or CanonicalUser")];
+            : [$"{value}" == "*" ? "*" : throw Malformed("a principal must be \"*\" or an object with AWS or CanonicalUser")];
 
     private static string PrincipalOf(string text)
     {
@@ -100,7 +100,7 @@ internal static class PolicyParser
         {
             [{ Length: > 0 } account, "root"] => $"user/{account}",
             [_, var name] when name.Split('/') is ["user" or "group", { Length: > 0 }] => name,
-            _ => throw Malformed($"'{text}' is no principal such as {PrincipalPrefix}:user/NAME"),
+            _ => throw Malformed($"'{text}' is not a valid principal; use a form such as {PrincipalPrefix}:user/NAME"),
         };
     }
 
@@ -111,7 +111,7 @@ internal static class PolicyParser
             : text.StartsWith(ResourcePrefix, StringComparison.Ordinal) ? text[ResourcePrefix.Length..].Split('/', 2)
             : [""];
         if (parts[0].Length == 0 || (bucket is not null && !PolicyPattern.Fits(parts[0], bucket)))
-            throw Malformed($"'{text}' is no resource of this bucket, such as {ResourcePrefix}{bucket}/*");
+            throw Malformed($"'{text}' is not a resource of this bucket; use a form such as {ResourcePrefix}{bucket}/*");
         return parts is [_, var keys] ? [$"/{keys}"]
             : parts[0].EndsWith('*') ? ["", "/*"]
             : [""];
@@ -134,5 +134,5 @@ internal static class PolicyParser
             item.ValueKind is JsonValueKind.String or JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False
         )
             ? [.. items.Select(item => $"{item}")]
-            : throw Malformed("a value is a string, or a list of at least one");
+            : throw Malformed("a value must be a string or a non-empty list of strings");
 }

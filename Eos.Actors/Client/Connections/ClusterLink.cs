@@ -94,7 +94,7 @@ public static class ClusterLink
         var findings = await Task.WhenAll(places.Select(AskAsync)).ConfigureAwait(false);
         var isFinal = findings.All(finding => finding.IsRefused);
         var reasons = string.Join("; ", findings.Select(finding => finding.Problem));
-        return new LinkProblem(isFinal ? reasons : $"no gateway answers yet: {reasons}", isFinal);
+        return new LinkProblem(isFinal ? reasons : $"no gateway has responded yet: {reasons}", isFinal);
 
         async Task<NodeFinding> AskAsync(string place)
         {
@@ -103,7 +103,7 @@ public static class ClusterLink
                 finding is { Name: null, IsRefused: false }
                 && Uri.TryCreate($"root://{place}", UriKind.Absolute, out var endpoint)
                 && await ProtocolProbe.IsXRootDAsync(endpoint, cancel).ConfigureAwait(false)
-                ? new(place, null, $"{place} is a port of root://, not a cluster port such as 2552", IsRefused: true)
+                ? new(place, null, $"{place} is a root:// port, not a cluster port such as 2552", IsRefused: true)
                 : finding;
         }
     }

@@ -155,7 +155,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     {
         if (!problem.IsFinal)
         {
-            Notify($"{problem.Text}. Trying on.");
+            Notify($"{problem.Text}. Still trying.");
             return;
         }
         lock (_gate)

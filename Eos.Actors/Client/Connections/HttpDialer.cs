@@ -95,11 +95,11 @@ internal sealed class HttpDialer : IDisposable
         )
             return null;
         if (await ProtocolProbe.IsXRootDAsync(node, cancel).ConfigureAwait(false))
-            return new Refusal(Errno.NotSupported, "it is a port of root://, not an HTTP port such as 8000 or 8443");
+            return new Refusal(Errno.NotSupported, "this is a root:// port, not an HTTP port such as 8000 or 8443");
         return node.Scheme == Uri.UriSchemeHttp && await ProtocolProbe.IsTlsAsync(node, cancel).ConfigureAwait(false)
             ? new Refusal(
                 Errno.NotSupported,
-                "it expects TLS: use https:// for a port such as 8443, and HOST:PORT for a cluster port such as 2552"
+                "the port expects TLS: use https:// for a port such as 8443, and HOST:PORT for a cluster port such as 2552"
             )
             : null;
     }
@@ -121,18 +121,18 @@ internal sealed class HttpDialer : IDisposable
         if (HeaderOf(socket, SocketFrames.RefusalHeader) is { } text)
             return new Refusal(Errno.AccessDenied, Uri.UnescapeDataString(text));
         if (socket.HttpStatusCode is >= HttpStatusCode.OK and < HttpStatusCode.InternalServerError and var status)
-            return new Refusal(Errno.NotSupported, $"it does not serve the command line (HTTP {(int)status})");
+            return new Refusal(Errno.NotSupported, $"the server does not accept Eos client connections (HTTP {(int)status})");
 
         var cause = failure.InnerException as HttpRequestException;
         if (cause?.InnerException is AuthenticationException untrusted)
             return new Refusal(
                 Errno.AccessDenied,
-                $"TLS has failed; SSL_CERT_FILE or SSL_CERT_DIR names further authorities: {untrusted.Message}"
+                $"the TLS handshake failed (set SSL_CERT_FILE or SSL_CERT_DIR to trust other certificate authorities): {untrusted.Message}"
             );
 
         // A server checks the client certificate after the handshake, and rejects it by closing the connection.
         return _hasCertificate && cause is { HttpRequestError: HttpRequestError.ResponseEnded }
-            ? new Refusal(Errno.AccessDenied, "it does not accept the certificate")
+            ? new Refusal(Errno.AccessDenied, "the server does not accept the certificate")
             : null;
     }
 

@@ -81,7 +81,7 @@ internal sealed class HttpTransport(
             else if (_pass.Task.IsFaulted)
                 _pass = NewPass();
             if (text != told)
-                notices?.Invoke($"no gateway answers yet: {text}. Trying on.");
+                notices?.Invoke($"no gateway has responded yet: {text}. Still trying.");
             told = text;
         } while (await timer.WaitForNextTickAsync().ConfigureAwait(false));
     }
@@ -105,7 +105,7 @@ internal sealed class HttpTransport(
         }
         catch (OperationCanceledException)
         {
-            problem = new IOException($"{node.Authority} does not answer");
+            problem = new IOException($"{node.Authority} does not respond");
         }
         catch (Exception e) when (e is WebSocketException or IOException or InvalidDataException)
         {

@@ -130,7 +130,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         using var request = RequestFor(HttpMethod.Head, at, "");
         using var response = await SendInTimeAsync(at, request, cancel);
         return Number(response, FstProtocol.StripeHeader)
-            ?? throw new PeerFault(at.Place.Fs, Errno.InputOutput, $"filesystem {at.Place.Fs} has no stripe");
+            ?? throw new PeerFault(at.Place.Fs, Errno.InputOutput, $"filesystem {at.Place.Fs} has no stripe of the file");
     }
 
     public void Dispose() => _http.Dispose();
@@ -152,7 +152,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         {
             using var response = await SendAsync(to, request, limit.Token);
             var outcomes = ReplicaBatch.Outcomes.Decode(await response.Content.ReadAsByteArrayAsync(limit.Token));
-            return outcomes.Length == entries.Length ? outcomes : throw new IOException("its answer is not complete");
+            return outcomes.Length == entries.Length ? outcomes : throw new IOException("the batch response is incomplete");
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
@@ -168,7 +168,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         new(
             place.Place.Fs,
             Errno.TimedOut,
-            $"filesystem {place.Place.Fs} did not answer for {patience.TotalSeconds:0} s"
+            $"filesystem {place.Place.Fs} did not respond within {patience.TotalSeconds:0} s"
         );
 
     /// <summary>Sends a request. Throws <see cref="PeerFault"/> if the response headers time out.</summary>
@@ -307,7 +307,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                var text = $"filesystem {from.Place.Fs} gave nothing for {timeout.TotalSeconds:0} s";
+                var text = $"filesystem {from.Place.Fs} sent no data for {timeout.TotalSeconds:0} s";
                 throw new PeerFault(from.Place.Fs, Errno.TimedOut, text);
             }
         }

@@ -14,5 +14,5 @@ public sealed class RoutedException(GatewayProtocol.Elsewhere to) : EosException
         (to.Path.Length > 0 ? $"{to.Path}: is served by " : "requests are sent to ")
         + $"{to.Host}:{to.Port}"
         + (to.HttpPort > 0 ? $" (http {to.HttpPort})" : "")
-        + ", ask there";
+        + "; send the request there";
 }

@@ -42,7 +42,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
 
     public ValueTask<LinkProblem?> DiagnoseAsync(CancellationToken cancel) =>
         ValueTask.FromResult(
-            _ticket.Task.IsCompleted ? null : new LinkProblem($"no node of this machine answers yet: {_problem}")
+            _ticket.Task.IsCompleted ? null : new LinkProblem($"no local node has responded yet: {_problem}")
         );
 
     /// <summary>Closes the connection without waiting for the thread, which exits shortly afterwards.</summary>

@@ -90,7 +90,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
             SeekOrigin.End => Length,
             _ => throw new ArgumentOutOfRangeException(nameof(origin)),
         };
-        return Position = start + offset >= 0 ? start + offset : throw new IOException("a seek before the first byte");
+        return Position = start + offset >= 0 ? start + offset : throw new IOException("cannot seek before the beginning of the stream");
     }
 
     public override void Flush() { }
@@ -121,7 +121,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
             {
                 return await _download.ReadAsync(buffer, _cancel) is var read and > 0
                     ? read
-                    : throw new EosException(Errno.InputOutput, $"{path}: ends after {_position} of {Length} bytes");
+                    : throw new EosException(Errno.InputOutput, $"{path}: the data ended after {_position} of {Length} bytes");
             }
             catch (Exception failure)
             {

@@ -97,7 +97,7 @@ internal sealed class Download(
             : new(
                 _used.First(),
                 Errno.InputOutput,
-                $"{path}: the bytes that came do not have checksum {_expected.Hex}"
+                $"{path}: the received data does not match checksum {_expected.Hex}"
             );
 
     public void Dispose()
@@ -126,7 +126,7 @@ internal sealed class Download(
             throw new TransferFault(
                 server,
                 Errno.InputOutput,
-                $"{redirect.Host}:{redirect.Port} gave the whole file for a part"
+                $"{redirect.Host}:{redirect.Port} returned the whole file for a range request"
             );
         }
         if (_sum is null)
@@ -165,7 +165,7 @@ internal sealed class Download(
     }
 
     private EosException Changed() =>
-        new(Version is null ? Errno.TryAgain : Errno.Stale, $"{path} was replaced while it was read");
+        new(Version is null ? Errno.TryAgain : Errno.Stale, $"{path} was replaced while it was being read");
 
     private void Disconnect()
     {

@@ -83,7 +83,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     }
 
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("read asynchronously");
+        throw new NotSupportedException("synchronous reads are not supported; use ReadAsync");
 
     public override void Flush() => throw new NotSupportedException();
 

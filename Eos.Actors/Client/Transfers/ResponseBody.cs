@@ -25,12 +25,12 @@ internal sealed class ResponseBody(Redirect from, HttpResponseMessage response, 
         }
         catch (Exception broken) when (broken is IOException or HttpRequestException)
         {
-            throw Fault(Errno.InputOutput, $"the transfer broke off: {broken.Message}");
+            throw Fault(Errno.InputOutput, $"the transfer was interrupted: {broken.Message}");
         }
         catch (OperationCanceledException)
         {
             cancel.ThrowIfCancellationRequested();
-            throw Fault(Errno.TimedOut, $"{from.Host}:{from.Port} sent nothing for {timeout.TotalSeconds:0} s");
+            throw Fault(Errno.TimedOut, $"{from.Host}:{from.Port} sent no data for {timeout.TotalSeconds:0} s");
         }
     }
 

@@ -140,7 +140,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            var text = $"{request.RequestUri!.Authority} was silent for {settings.Patience.TotalSeconds:0} s";
+            var text = $"{request.RequestUri!.Authority} did not respond for {settings.Patience.TotalSeconds:0} s";
             throw new TransferFault(Server(redirect), Errno.TimedOut, text);
         }
     }

@@ -62,12 +62,12 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
                 if (hasStalled && (left == 0 || !source.CanRewind))
                     throw new EosException(
                         Errno.TimedOut,
-                        $"{path}: the upload was given up, because its source had no bytes for {source.LongestWait.TotalSeconds:0} s"
+                        $"{path}: the upload timed out because its source provided no data for {source.LongestWait.TotalSeconds:0} s"
                     );
                 if (!fault.IsOfServer || left == 0)
                     throw fault.ForCaller();
                 if (!source.CanRewind)
-                    throw fault.ForCaller("; the source can't be read again, so it was not tried elsewhere");
+                    throw fault.ForCaller("; the upload was not retried because its source can't be read again");
                 if (!hasStalled)
                     suspects.Add(fault.Fs);
                 source.Rewind();

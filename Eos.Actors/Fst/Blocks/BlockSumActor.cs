@@ -29,12 +29,12 @@ internal sealed class BlockSumActor : ReceiveActor
         Receive<Wrong>(x => Context.GetLogger().Warning("{0}: file {1}: {2}", disk.Root, x.File, x.Why));
         Receive<Ended>(x =>
         {
-            Context.GetLogger().Info("{0}: {1} files have got checksums of their blocks", disk.Root, x.Replicas);
+            Context.GetLogger().Info("{0}: added block checksums to {1} files", disk.Root, x.Replicas);
             Context.Stop(Self);
         });
         Receive<Status.Failure>(failure =>
         {
-            Context.GetLogger().Warning("{0}: blocks get no checksums: {1}", disk.Root, failure.Cause.Message);
+            Context.GetLogger().Warning("{0}: failed to add block checksums: {1}", disk.Root, failure.Cause.Message);
             Context.Stop(Self);
         });
     }
@@ -74,7 +74,7 @@ internal sealed class BlockSumActor : ReceiveActor
             using var stored = _disk.Open(record.File, record.Open);
             var (sum, blocks) = await BlockSums.ReadAsync(stored, _meter, _pacer, _stopped.Token);
             if (sum != record.Checksum || (ulong)stored.Length != record.Size)
-                return new Wrong(record.File, "its bytes are not those that were stored; see `eos file verify`");
+                return new Wrong(record.File, "the data does not match the recorded size or checksum; see `eos file verify`");
             _disk.Rewrite(stored.Record with { Blocks = blocks });
             return null;
         }

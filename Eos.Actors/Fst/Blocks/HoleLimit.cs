@@ -16,8 +16,7 @@ internal static class HoleLimit
         if (holes > Max)
             throw new DiskFault(
                 Errno.FileTooLarge,
-                $"the file would have {holes} bytes of holes; with its checksum, and before its first sync, the limit "
-                    + $"is {Max >> 30} GiB"
+                $"the file would have {holes} bytes of holes; the limit is {Max >> 30} GiB with this checksum type or before the first sync"
             );
     }
 }

@@ -41,7 +41,7 @@ public readonly record struct CapabilityCheck(Capability? Capability, Refusal? R
 public static class SignedCapability
 {
     private const int MaxText = 16 * 1024;
-    private static readonly CapabilityCheck Forged = Refuse(Errno.NotPermitted, "the capability is not genuine");
+    private static readonly CapabilityCheck Forged = Refuse(Errno.NotPermitted, "the capability is invalid");
 
     /// <summary>Encodes and signs a capability as URL-safe text.</summary>
     public static string Sign(Capability capability, CapabilityKey key)
@@ -68,7 +68,7 @@ public static class SignedCapability
     public static CapabilityCheck Open(string? text, CapabilityKeys keys, Instant now)
     {
         if (string.IsNullOrEmpty(text))
-            return Refuse(Errno.NotPermitted, "a capability is needed");
+            return Refuse(Errno.NotPermitted, "a capability is required");
         if (text.Length > MaxText || !Ascii.IsValid(text))
             return Forged;
         var first = text.IndexOf('.');
@@ -85,7 +85,7 @@ public static class SignedCapability
         )
             return Forged;
         if (keys.Find(id) is not { } key)
-            return Refuse(Errno.NotPermitted, "the capability was signed with a key that is not known here");
+            return Refuse(Errno.NotPermitted, "the capability was signed with an unknown key");
 
         var mac = Mac(text[..last], key);
         if (

@@ -33,7 +33,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
                     },
                 no => OrderResult.Of(x, no.Why, no.Text)
             ),
-            _ => throw new InvalidOperationException($"no hand for {effect.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}"),
         };
 
     /// <summary>Creates a deletion job, whose result is an array of <see cref="Deleted"/>.</summary>

@@ -18,7 +18,7 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
     {
         disk.Census.Doubt();
         if (!disk.Volume.Exists(root))
-            throw new DiskFault(Errno.NoEntry, $"{root}: no such directory; the filesystem seems to be not mounted");
+            throw new DiskFault(Errno.NoEntry, $"{root}: no such directory; the filesystem does not seem to be mounted");
         var foundId = ReadLabel(IdLabel);
         var foundUuid = ReadLabel(UuidLabel);
         var wantedId = id.ToString();
@@ -38,15 +38,12 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
         if (labelled && foundId is null && foundUuid is null)
             throw new DiskFault(
                 Errno.NoDevice,
-                $"{root} has no label, but filesystem {id} was labelled before; "
-                    + "it seems to be not mounted any more. "
-                    + $"If the disk was replaced by an empty one: 'eos fs replace {id}'"
+                $"{root} has no label, but filesystem {id} was labelled before; the disk is probably not mounted any more. If the disk was replaced by an empty one, run 'eos fs replace {id}'"
             );
         if (disk.Volume.List(root).Any(entry => IsContent(entry.Name)))
             throw new DiskFault(
                 Errno.NotEmpty,
-                $"{root} is not empty and has no complete label ({IdLabel}, {UuidLabel}); an empty folder is "
-                    + "needed"
+                $"{root} is not empty and has no complete label ({IdLabel}, {UuidLabel}); use an empty directory"
             );
         WriteLabel(uuid, wantedId);
         disk.Volume.CloseToOthers(root);
@@ -57,7 +54,7 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
     public void Check(Errno why)
     {
         if (_uuid is { } uuid && ReadLabel(UuidLabel) != uuid)
-            throw new DiskFault(why, $"{root} has lost its label: its disk is not mounted, or another one is");
+            throw new DiskFault(why, $"{root} has lost its label: its disk is not mounted, or a different disk is mounted there");
     }
 
     /// <summary>

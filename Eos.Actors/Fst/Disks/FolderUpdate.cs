@@ -40,7 +40,7 @@ internal sealed class FolderUpdate : IUpdate
         }
         catch (IOException) when (disk.Volume.Exists(path))
         {
-            throw new DiskFault(Errno.Busy, $"open {record.Open} is being written already");
+            throw new DiskFault(Errno.Busy, $"open {record.Open} is already being written");
         }
     }
 
@@ -285,7 +285,7 @@ internal sealed class FolderUpdate : IUpdate
         {
             return _basis.Read(into, offset) is var read and > 0
                 ? read
-                : throw new DiskFault(Errno.InputOutput, $"file {_record.File} ends early");
+                : throw new DiskFault(Errno.InputOutput, $"file {_record.File} is truncated");
         }
         catch (DiskFault bad) when (bad.Why == Errno.InputOutput)
         {

@@ -27,7 +27,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         try
         {
             disk.Stop.NoteBegun(next.File, next.Open);
-            var blocks = stored.Record.Blocks ?? throw new InvalidOperationException("its blocks have no checksums");
+            var blocks = stored.Record.Blocks ?? throw new InvalidOperationException($"cannot update file {next.File}: the replica has no block checksums");
             var update = new FolderUpdate(disk, stored, blocks, next, paths.PartPath(next.File, next.Open));
             _updates.TryAdd((next.File, next.Open), true);
             return update;
@@ -82,7 +82,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
                     if (kept is not null && !disk.Volume.Exists(paths.RecordPath(record.File)))
                     {
                         disk.Volume.Remove(paths.PagesPath(record.File));
-                        throw new DiskFault(Errno.NoEntry, $"file {record.File} was deleted while it was updated");
+                        throw new DiskFault(Errno.NoEntry, $"file {record.File} was deleted while it was being updated");
                     }
                     disk.Volume.WriteFile(
                         paths.RecordPath(record.File),

@@ -42,7 +42,7 @@ internal sealed class FolderUpload : IResumableUpload
         }
         catch (IOException) when (disk.Volume.Exists(path))
         {
-            throw new DiskFault(Errno.Busy, $"open {open} is being written already");
+            throw new DiskFault(Errno.Busy, $"open {open} is already being written");
         }
 
         try
@@ -68,7 +68,7 @@ internal sealed class FolderUpload : IResumableUpload
             if (end > _shared)
                 _handle.Write(bytes, offset);
             if (offset != _written)
-                throw new InvalidOperationException($"byte {_written} comes next, not {offset}");
+                throw new InvalidOperationException($"writes must be sequential: expected offset {_written}, but got {offset}");
             _summer.Append(bytes);
             _written = end;
             if (end - _writtenBack < WriteBackEvery)

@@ -24,7 +24,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
 
     public FolderUpload BeginFirst(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         disk.Reader.ReadRecord(paths.RecordPath(file))?.Open == open
-            ? throw new DiskFault(Errno.Stale, $"file {file} is stored already")
+            ? throw new DiskFault(Errno.Stale, $"file {file} is already stored")
             : Begin(file, open, reserve, sum);
 
     public FolderUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum)
@@ -32,7 +32,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         if (_unremoved.TryRemove((file, open), out _))
             GiveUp(file, open);
         if (disk.IsUnsettled(file, open))
-            throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
+            throw new DiskFault(Errno.Busy, $"the upload of open {open} is already complete");
         MakeFolder(file);
         disk.Stop.NoteBegun(file, open);
         return new FolderUpload(disk, file, open, paths.PartPath(file, open), reserve, sum);
@@ -89,7 +89,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         if (!disk.Volume.Exists(record))
         {
             if (disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
-                throw disk.Reader.Missing($"no bytes of open {open} of file {file}");
+                throw disk.Reader.Missing($"no data found for open {open} of file {file}");
             return;
         }
         var replaces = disk.Volume.Exists(paths.PathOf(file));
@@ -187,7 +187,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         lock (LockOf(record.File))
         {
             if (disk.Reader.ReadRecord(paths.RecordPath(record.File))?.Open != record.Open)
-                throw new DiskFault(Errno.NoEntry, $"no kept bytes of open {record.Open} of file {record.File}");
+                throw new DiskFault(Errno.NoEntry, $"no committed data found for open {record.Open} of file {record.File}");
             disk.Volume.WriteFile(paths.RecordPath(record.File), ReplicaRecordWire.Write(record));
         }
     }

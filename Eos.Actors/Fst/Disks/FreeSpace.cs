@@ -29,7 +29,7 @@ internal sealed class FreeSpace(FolderDisk disk)
                     if (free < headroom || free - headroom < missing)
                         throw new DiskFault(
                             Errno.NoSpace,
-                            $"no room for the file: {disk.Root} keeps {headroom} bytes free"
+                            $"not enough space for the file: {disk.Root} must keep {headroom} bytes free"
                         );
                 }
                 catch

@@ -115,17 +115,17 @@ internal sealed class StoredFile(
         {
             var read = ReadUnchecked(into[filled..], start + filled);
             if (read == 0)
-                throw Fault($"file {Head.File} ends early, at byte {start + filled}");
+                throw Fault($"file {Head.File} is truncated at byte {start + filled}");
             filled += read;
         }
         if (Castagnoli.Compute(into) == record.CrcOf(start / blocks.BlockSize))
             return;
         var end = start + into.Length - 1;
-        throw Fault($"bytes {start} to {end} of file {Head.File} are not those that were stored");
+        throw Fault($"checksum mismatch in bytes {start} to {end} of file {Head.File}");
     }
 
     private DiskFault Fault(string broken) =>
         isStillThere()
             ? new DiskFault(Errno.InputOutput, broken)
-            : new DiskFault(Errno.Stale, $"file {Head.File} was changed while it was read");
+            : new DiskFault(Errno.Stale, $"file {Head.File} was changed while it was being read");
 }

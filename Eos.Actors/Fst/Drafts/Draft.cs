@@ -197,7 +197,7 @@ internal sealed class Draft : IDisposable
 
         var (_, length) = _log.Read(TermsAt, buffer) ?? throw DraftLog.Damaged();
         if (new Guid(buffer.AsSpan(0, BootSize)) != _shelf.Boot)
-            throw DraftLog.Damaged("the machine has stopped: changes since the last sync are lost");
+            throw DraftLog.Damaged("the machine was restarted: changes since the last sync are lost");
         Capability = Encoding.ASCII.GetString(buffer, BootSize, length - BootSize);
         _first = _end = TermsAt + DraftLog.HeadSize + length;
         while (_log.Read(_end, buffer) is var (record, body))

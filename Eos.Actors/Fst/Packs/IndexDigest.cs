@@ -35,7 +35,7 @@ internal sealed class IndexDigest
     public void EndScrub()
     {
         if ((Value ??= _scrubbed) != _scrubbed)
-            throw IRowFile.Damage("the rows of the index of packs differ from its digest");
+            throw IRowFile.Damage("the rows of the pack index do not match its digest");
         _scrubbed = 0;
         Cursor = default;
     }

@@ -90,7 +90,7 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
         if (BinaryPrimitives.ReadUInt32LittleEndian(lead[SumAt..]) != Sum(offset, lead[..SumAt], head))
             return null;
         if (lead[8] > Version)
-            throw new DiskFault(Errno.NotSupported, $"a pack has format {lead[8]}, this version knows {Version}");
+            throw new DiskFault(Errno.NotSupported, $"a pack has format {lead[8]}, but this version of Eos supports only up to {Version}");
 
         var size = Math.Min(BinaryPrimitives.ReadInt32LittleEndian(lead[12..]), lead.Length - end);
         var file = new FileId(BinaryPrimitives.ReadUInt64LittleEndian(lead[16..]));

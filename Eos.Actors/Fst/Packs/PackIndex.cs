@@ -209,7 +209,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
             { Length: ItemPlace.Bytes }
                 when ItemPlace.Read(row) is { Offset: >= 0, Size: >= 0 } place && place.Size <= PackFrame.MaxBytes =>
                 place,
-            _ => throw IRowFile.Damage("a row of the index of packs is damaged"),
+            _ => throw IRowFile.Damage("a row of the pack index is corrupt"),
         };
 
     /// <summary>Encodes a pack's row, or returns null if removed. Tag and frame count need format 5.</summary>

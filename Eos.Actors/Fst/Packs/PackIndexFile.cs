@@ -42,7 +42,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
 
         summary = Use(rows => rows.Find(PlainSummaryKey));
         return summary is null && Read(long.MinValue, long.MaxValue).Count > 0
-            ? throw IRowFile.Damage("the index of packs has lost its summary")
+            ? throw IRowFile.Damage("the pack index has no summary row")
             : summary;
     }
 
@@ -94,7 +94,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
         _lastKey = null;
     }
 
-    private static DiskFault OutOfOrder() => IRowFile.Damage("the rows of the index of packs are out of order");
+    private static DiskFault OutOfOrder() => IRowFile.Damage("the rows of the pack index are out of order");
 
     private static byte[]? WithChecksum(long key, byte[]? value)
     {
@@ -116,7 +116,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
             length >= 0
             && BinaryPrimitives.ReadUInt32LittleEndian(row.AsSpan(length)) == ChecksumOf(key, row.AsSpan(0, length))
             ? row[..length]
-            : throw IRowFile.Damage("a row of the index of packs fails its checksum");
+            : throw IRowFile.Damage("checksum mismatch in a row of the pack index");
     }
 
     /// <summary>Verifies the rows around a missing key: a search misled by a corrupt key ends beside it.</summary>

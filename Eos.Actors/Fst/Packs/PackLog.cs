@@ -82,7 +82,7 @@ internal sealed class PackLog
                 _index?.Dispose();
                 _index = null;
                 _indexDamage = fault.Message;
-                throw new DiskFault(Errno.TryAgain, $"the index of packs will be made anew: {fault.Message}", fault);
+                throw new DiskFault(Errno.TryAgain, $"the pack index will be rebuilt: {fault.Message}", fault);
             }
         }
     }
@@ -91,7 +91,7 @@ internal sealed class PackLog
     public void CheckIndex(Errno why = Errno.TryAgain)
     {
         if (_indexDamage is { } damage)
-            throw new DiskFault(why, $"the index of packs will be made anew: {damage}");
+            throw new DiskFault(why, $"the pack index will be rebuilt: {damage}");
     }
 
     /// <summary>Loads the index, or rebuilds it from all packs. This can be slow, so it is meant for boot.</summary>

@@ -63,7 +63,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         {
             var skipped = pack.Number == position.Pack ? position.Offset : files.LengthOf(pack);
             if (!index.UseOf(pack.Number).Covers(pack, skipped, frames: 0))
-                throw IRowFile.Damage($"it does not know all of pack {pack}");
+                throw IRowFile.Damage($"the index does not cover all of pack {pack}");
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class PackScrub(PackLog log)
         log.Use(index =>
         {
             if (suspects.Exists(row => index.Find(row.File) == row.Place))
-                throw IRowFile.Damage("a row of the index of packs does not match its pack");
+                throw IRowFile.Damage("a row of the pack index does not match its pack");
             rows.ForEach(row => index.Rewrite(row.File));
         });
     }

@@ -167,7 +167,7 @@ internal sealed class PackUpkeep(FolderDisk disk, PackLog log, PackLimits limits
     private static int CountLeft(PackIndex index, PackName pack, long end, int frames) =>
         index.UseOf(pack.Number) is var use && use.Covers(pack, end, frames)
             ? use.Items
-            : throw IRowFile.Damage($"it does not know all of pack {pack}");
+            : throw IRowFile.Damage($"the index does not cover all of pack {pack}");
 
     /// <summary>Carries a marker over while its item is in another pack, as an index rebuild needs it.</summary>
     private void CarryIfNeeded(PackIndex index, PackFrame mark, uint compacted)

@@ -92,7 +92,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public IResumableUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         DiskFault.Guard(() => _items.FindRecord(file))?.Open == open
-            ? throw new DiskFault(Errno.Stale, $"file {file} is stored already")
+            ? throw new DiskFault(Errno.Stale, $"file {file} is already stored")
             : Begin(file, open, reserve, sum, () => _folder.Begin(file, open, reserve, sum));
 
     public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum)
@@ -244,7 +244,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         DiskFault.Guard(() =>
         {
             if (_items.FindUnsettled(file, open) is not null)
-                throw new DiskFault(Errno.Busy, $"the bytes of open {open} are complete already");
+                throw new DiskFault(Errno.Busy, $"the upload of open {open} is already complete");
             if (_uploading.ContainsKey((file, open)))
                 throw IsBeingWritten(open);
             var max = _itemBytes();
@@ -257,7 +257,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
                 : throw IsBeingWritten(open);
         });
 
-    private static DiskFault IsBeingWritten(OpenId open) => new(Errno.Busy, $"open {open} is being written already");
+    private static DiskFault IsBeingWritten(OpenId open) => new(Errno.Busy, $"open {open} is already being written");
 
     /// <summary>Finalizes an item. Returns false if any data is a separate file, which no item then hides.</summary>
     private bool TryKeepItem(FileId file, OpenId open)

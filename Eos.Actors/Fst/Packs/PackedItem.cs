@@ -32,7 +32,7 @@ internal sealed class PackedItem(ReplicaRecord record, ReadOnlyMemory<byte> byte
             ? ReadUnchecked(into, offset)
             : throw new DiskFault(
                 Errno.InputOutput,
-                $"bytes 0 to {Length - 1} of file {record.File} are not those that were stored"
+                $"checksum mismatch in bytes 0 to {Length - 1} of file {record.File}"
             );
 
     public int ReadUnchecked(Span<byte> into, long offset)

@@ -35,7 +35,7 @@ internal sealed class PackedUpload(
             return;
         }
         if (offset != _length)
-            throw new InvalidOperationException($"byte {_length} comes next, not {offset}");
+            throw new InvalidOperationException($"writes must be sequential: expected offset {_length}, but got {offset}");
         if (_length + bytes.Length > _bytes.Length)
         {
             var larger = ArrayPool<byte>.Shared.Rent(_length + bytes.Length);

@@ -94,7 +94,7 @@ internal static class DamageRules
         if (s.Booted || order.IsRepair)
             return FilesystemStep.To(s, new FilesystemEffect.ToRestorer(order));
 
-        var refusal = OrderResult.Of(order, Errno.TryAgain, $"filesystem {order.Fs} does not serve: {s.Health.Text}");
+        var refusal = OrderResult.Of(order, Errno.TryAgain, $"filesystem {order.Fs} is unavailable: {s.Health.Text}");
         return FilesystemStep.To(s, new FilesystemEffect.Reply(refusal));
     }
 

@@ -37,7 +37,7 @@ public static class HoldRules
                 With(s, x.Transfer, transfer, new Awaiting(facts.Now, null)),
                 new FilesystemEffect.Reply(new Holding(x.Transfer))
             );
-        var refusal = new Refusal(Errno.TryAgain, "the filesystem was started anew meanwhile");
+        var refusal = new Refusal(Errno.TryAgain, "the filesystem was restarted during the transfer");
         return FilesystemStep.To(
             s,
             new FilesystemEffect.Discard(x.Record.File, x.Record.Open),

@@ -45,7 +45,7 @@ internal static class ReplicaRecordWire
                 }
                 : throw new DiskFault(
                     Errno.NotSupported,
-                    $"a record has format {r.UInt(1)}, this version of Eos knows {Format}"
+                    $"the replica record has format {r.UInt(1)}, but this version of Eos supports formats up to {Format}"
                 )
     );
 
@@ -100,7 +100,7 @@ internal static class ReplicaRecordWire
     public static byte[] Write(ReplicaRecord record)
     {
         if (record.Blocks?.Unread is not null)
-            throw new InvalidOperationException("the checksums of its blocks were not read");
+            throw new InvalidOperationException("cannot write a replica record whose block checksums are not loaded");
         var head = Close(Codec.Encode(record));
         if (!IsFormat2(record))
             return head;

@@ -28,7 +28,7 @@ internal static class OwnJournalMeter
     private static readonly Histogram<double> Durations = Meter.CreateHistogram<double>(
         "akka.persistence.commit.duration",
         "s",
-        "From the order to write to its fsync."
+        "Time from a write request to its fsync."
     );
 
     public static void Stored(TimeSpan took)

@@ -83,7 +83,7 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
         if (number is not null && !await store.Rows.OwnsAsync(id, label, identity.Uuid))
             throw new DiskFault(
                 Errno.NoDevice,
-                $"{disk.Root} belongs to another metadata store: restore that one ('eos restore'), or use an empty disk"
+                $"{disk.Root} belongs to another metadata store: restore that store ('eos restore'), or use an empty disk"
             );
 
         // A store that was restored from before its upgrade recovers its id from the disk labels.

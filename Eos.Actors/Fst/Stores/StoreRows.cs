@@ -59,7 +59,7 @@ internal sealed class StoreRows(IInstanceBook book)
             throw Unanswered();
     }
 
-    private static EosException Unanswered() => new(Errno.TryAgain, "the metadata store does not answer");
+    private static EosException Unanswered() => new(Errno.TryAgain, "the metadata store does not respond");
 }
 
 /// <summary>The parts of the metadata store that a node's filesystems use.</summary>

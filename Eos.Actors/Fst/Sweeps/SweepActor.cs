@@ -52,7 +52,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         Receive<FolderRead>(x =>
         {
             if (x.Refusal is { } refusal)
-                Context.GetLogger().Error("the sweep of filesystem {0} ends early: {1}", fs, refusal.Text);
+                Context.GetLogger().Error("sweep of filesystem {0} ended early: {1}", fs, refusal.Text);
             _found = x.Folder;
             if (_found is null)
                 Take(SweepRules.OnFolder(_state, null, NoFiles, settings));
@@ -74,7 +74,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         {
             Context
                 .GetLogger()
-                .Warning("sweep of filesystem {0}: which files are on it is not known yet: {1}", fs, x.Why);
+                .Warning("sweep of filesystem {0}: could not list its files from the index; retrying: {1}", fs, x.Why);
             Timers.StartSingleTimer("list", new ListAgain(), settings.RetryInterval);
         });
         Receive<ListAgain>(_ => List(list!, _found!.Kept));
@@ -93,7 +93,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         });
         Receive<Located>(x => Take(SweepRules.OnOwned(_state, x.Answer, fs, _session, x.Found)));
         Receive<NotLocated>(x =>
-            Context.GetLogger().Warning("sweep of filesystem {0}: where files are is not known yet: {1}", fs, x.Why)
+            Context.GetLogger().Warning("sweep of filesystem {0}: could not look up files in the index; retrying: {1}", fs, x.Why)
         ); // The query is retried.
         Receive<Tick>(_ => Take(SweepRules.OnTick(_state, fs, clock.Now, settings)));
         Receive<SweepEffect>(_ => JobEnded());
@@ -110,7 +110,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         });
         Receive<FstProtocol.Noted>(_ => { });
         Receive<Status.Failure>(failure =>
-            throw new InvalidOperationException("a disk job failed in a way that no disk does", failure.Cause)
+            throw new InvalidOperationException("a disk job failed with an unexpected exception", failure.Cause)
         );
         void Take((SweepState State, ImmutableArray<SweepEffect> Effects) step)
         {

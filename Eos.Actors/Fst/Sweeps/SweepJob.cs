@@ -16,7 +16,7 @@ internal static class SweepJob
                     disk.Keep(held.File, held.Open);
                 break;
             default:
-                throw new InvalidOperationException($"no hand for {effect.GetType().Name}");
+                throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}");
         }
         return effect;
     }
@@ -34,7 +34,7 @@ internal static class SweepJob
         var advice = left.Exists(found => found.IsStranger)
             ? "Is it the right journal?"
             : "fsck lists them as orphans.";
-        return $"{disk.Root}: {count} replicas are of no file that their directories know of; they stay. {advice}";
+        return $"{disk.Root}: {count} replicas belong to no file in their directories and are kept. {advice}";
 
         bool IsThere(Suspect one) =>
             disk.FindRecord(one.File)?.Open == one.Open || disk.IsUnsettled(one.File, one.Open);

@@ -163,7 +163,7 @@ internal sealed class LocalVolume : IVolume
         public void StartWriteBack(long at, long length)
         {
             if (Writeback.TryStart(handle, at, length) is { } error)
-                throw new DiskFault(error, $"bytes could not be written out: {error.Text()}");
+                throw new DiskFault(error, $"writeback to the disk failed: {error.Text()}");
         }
 
         public void Dispose() => handle.Dispose();
@@ -172,6 +172,6 @@ internal sealed class LocalVolume : IVolume
 
         /// <param name="failure">The exception that .NET throws for EFBIG.</param>
         private static DiskFault TooLarge(ArgumentOutOfRangeException failure) =>
-            new(Errno.FileTooLarge, "the disk's file system takes no file of this size", failure);
+            new(Errno.FileTooLarge, "the file is too large for the disk's file system", failure);
     }
 }

@@ -21,7 +21,7 @@ internal static partial class Posix
         var error = (Errno)Marshal.GetLastPInvokeError();
         if (error is not (Errno.NoSpace or Errno.QuotaExceeded or Errno.FileTooLarge))
             return false;
-        throw new DiskFault(error, "no room for the file");
+        throw new DiskFault(error, "not enough space for the file");
     }
 
     /// <summary>Punches a hole in a file. Does nothing if the file system does not support that.</summary>

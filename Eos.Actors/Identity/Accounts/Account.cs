@@ -56,5 +56,5 @@ internal sealed record StoredLogin(uint Uid, uint Gid, string Digest, long Creat
     /// <summary>The idle time after which a login expires, in seconds.</summary>
     public const long LifeSeconds = 30 * 86_400;
 
-    public const string Ended = "the login has ended: run 'eos login' again";
+    public const string Ended = "the login has expired or was revoked: run 'eos login' again";
 }

@@ -61,7 +61,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
             ChecksumType.Sha1 => new Digest(type, HashAlgorithmName.SHA1),
             ChecksumType.Sha256 => new Digest(type, HashAlgorithmName.SHA256),
             Sha512 => new Digest(type, HashAlgorithmName.SHA512),
-            _ => throw new ArgumentOutOfRangeException(nameof(type), type, "no such checksum type"),
+            _ => throw new ArgumentOutOfRangeException(nameof(type), type, "unsupported checksum type"),
         };
 
     /// <summary>Checks whether the type is supported for files. All but hwh64 are.</summary>
@@ -94,7 +94,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
             ChecksumType.Sha1 => 20,
             ChecksumType.Sha256 or ChecksumType.Blake3 => 32,
             Sha512 => 64,
-            _ => throw new ArgumentOutOfRangeException(nameof(type), type, "no such checksum type"),
+            _ => throw new ArgumentOutOfRangeException(nameof(type), type, "unsupported checksum type"),
         };
 
     /// <inheritdoc />

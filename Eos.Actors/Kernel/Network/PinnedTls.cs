@@ -69,7 +69,7 @@ internal static class PinnedTls
         catch (AuthenticationException e)
         {
             await secure.DisposeAsync().ConfigureAwait(false);
-            throw new IOException("it does not prove by TLS that it is a node of the instance", e);
+            throw new IOException("the server did not prove by TLS that it is a node of the instance", e);
         }
     }
 }

@@ -35,7 +35,7 @@ internal static unsafe partial class ChecksumVfs
         vfs->Name = Marshal.StringToCoTaskMemUTF8(name);
         vfs->Open = &Open;
         var code = RegisterVfs(vfs, makeDefault: 0);
-        return code == raw.SQLITE_OK ? name : throw new SqliteFailure(name, code, "the VFS can't be registered");
+        return code == raw.SQLITE_OK ? name : throw new SqliteFailure(name, code, "the VFS could not be registered");
     }
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]

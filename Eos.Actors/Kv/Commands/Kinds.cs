@@ -8,8 +8,7 @@ namespace Eos.Kv;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UnknownKindException(string what, uint kind)
     : Exception(
-        $"{what} of kind {kind}: not known to this release, a later one wrote it; this member must be upgraded "
-            + "before it can go on"
+        $"{what} of kind {kind} was written by a later release; this member must be upgraded before it can continue"
     )
 {
     public uint Kind { get; } = kind;

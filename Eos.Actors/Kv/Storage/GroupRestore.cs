@@ -40,14 +40,12 @@ public static class GroupRestore
         if (!File.Exists(Path.Combine(order.From, State)))
             throw new EosException(
                 Errno.NoEntry,
-                $"{order.From} holds no {State}: name the folder that quarkdb-checkpoint wrote, or that of a "
-                    + "member (qdb/<group> in its data folder)"
+                $"{order.From} does not contain {State}: name the folder that quarkdb-checkpoint wrote, or a member's folder (qdb/<group> in its data folder)"
             );
         if (Directory.Exists(order.Folder) && Directory.EnumerateFileSystemEntries(order.Folder).Any())
             throw new EosException(
                 Errno.Exists,
-                $"{order.Folder} holds a member of a group already: restore into another data folder, or move that "
-                    + "one away"
+                $"{order.Folder} already holds a member of a group: restore into another data folder, or move this one away"
             );
         var copy = order.Folder.TrimEnd(Path.DirectorySeparatorChar) + ".restoring";
         try
@@ -70,8 +68,7 @@ public static class GroupRestore
         {
             throw new EosException(
                 ToErrno(e.InnerException),
-                $"{Path.Combine(order.From, Log)} {What(e.What)}: restore from another copy, or without the log, "
-                    + $"from {State} alone, which may lack what was acknowledged last"
+                $"{Path.Combine(order.From, Log)} {What(e.What)}: restore from another copy, or without the log, from {State} alone, which may lack the last acknowledged writes"
             );
         }
         catch (Exception e) when (e is SqliteFailure or IOException or UnauthorizedAccessException)
@@ -129,8 +126,7 @@ public static class GroupRestore
         if (former == order.Cluster)
             throw new EosException(
                 Errno.Invalid,
-                $"{order.From} is of group {former}: the new group needs another id, so that no member of the old "
-                    + "one joins it; set eos.qdb.cluster"
+                $"{order.From} belongs to group {former}: the new group needs another id, so that no member of the old one joins it; set eos.qdb.cluster"
             );
         if (File.Exists(log))
             await OfflineReplay.RunAsync(state, log, former, settings, logSettings).ConfigureAwait(false);
@@ -138,7 +134,7 @@ public static class GroupRestore
         if (mark.Position == LogPosition.Start)
             throw new EosException(
                 Errno.NoData,
-                $"{order.From} holds an empty state: its member had not got anything yet; restore from another copy"
+                $"{order.From} holds an empty state: its member had not received any data yet; restore from another copy"
             );
         foreach (var file in Files.Skip(2))
             File.Delete(Path.Combine(folder, file));

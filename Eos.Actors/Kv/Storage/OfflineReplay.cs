@@ -31,7 +31,7 @@ internal sealed class OfflineReplay : IStateMachineOwner
     {
         var owner = RaftLogFile.OwnerOf(log, logSettings);
         if (owner.Cluster != cluster)
-            throw RaftLogRefused.File(log, $"is of cluster {owner.Cluster}, the state beside it of {cluster}", "");
+            throw RaftLogRefused.File(log, $"belongs to cluster {owner.Cluster}, but the state file belongs to {cluster}", "");
         var replay = new OfflineReplay();
         LogIndex end;
         using (var source = RaftLog.Open(log, owner, create: false, logSettings, replay.Disk))

@@ -28,7 +28,7 @@ internal sealed class StateBuilder : IDisposable
         void Begin(StateMark mark)
         {
             if (mark.Position != position)
-                throw new InvalidDataException($"it is of {mark.Position} instead of {position}");
+                throw new InvalidDataException($"the snapshot is at log position {mark.Position} instead of {position}");
             _db = StateDatabase.OpenBuilder(target, cluster, mark, settings);
             _db.Run("BEGIN");
             _loader = new StateLoader(_db);
@@ -52,7 +52,7 @@ internal sealed class StateBuilder : IDisposable
     {
         ReadUpTo(long.MaxValue);
         if (_source.Position != _source.Length)
-            throw new InvalidDataException("it is longer than it says");
+            throw new InvalidDataException("the snapshot has data after its end marker");
         _loader!.Flush();
         _db!.Run("COMMIT");
         _db.Dispose();

@@ -102,8 +102,7 @@ internal static class StateCare
     private static string? Mismatch(KvDigest digest, StateMark mark) =>
         digest == mark.Machine.Digest
             ? null
-            : $"its {digest.Rows} rows have the digest {digest}; it should have {mark.Machine.Digest.Rows} with "
-                + $"{mark.Machine.Digest}";
+            : $"its {digest.Rows} rows have the digest {digest}; expected {mark.Machine.Digest.Rows} rows with the digest {mark.Machine.Digest}";
 
     /// <summary>
     /// Writes a consistent copy of the state, with the same file name, into a new or empty folder. A partial copy is

@@ -84,7 +84,7 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
     /// <summary>Finds a key that a bit flip turned into text. It still fits the digest, but lookups miss it.</summary>
     private static string? FindHiddenRow(SqliteFile db) =>
         StateCare.All(db, () => false).Any(row => StateTables.Get(db, row.Key.Span) is null)
-            ? "a row is not found by its key"
+            ? "a row cannot be found by its key"
             : null;
 
     /// <summary>Moves the database first, because SQLite ignores a WAL without a database.</summary>

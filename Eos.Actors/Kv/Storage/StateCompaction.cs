@@ -43,7 +43,7 @@ internal sealed class StateCompaction : IDisposable
     }
 
     public static string Describe(string file, Exception error) =>
-        $"{file} could not be compacted, it is as it was: {error.Message}";
+        $"{file} could not be compacted and was left as it was: {error.Message}";
 
     /// <summary>Makes a copy that lacks only the latest changes. This reads the whole file.</summary>
     public static StateCompaction Prepare(string file, StateSettings settings, StateWriter writer, Func<bool> isClosing)
@@ -121,7 +121,7 @@ internal sealed class StateCompaction : IDisposable
         var needed = pages * db.Number("PRAGMA page_size") * 3 / 2;
         var free = new DriveInfo(Path.GetDirectoryName(_file)!).AvailableFreeSpace;
         if (free < needed)
-            throw new IOException($"there is no room to compact it: that takes {needed} bytes, its disk has {free}");
+            throw new IOException($"not enough free space for compaction: {needed} bytes are needed, {free} are available");
     }
 
     private void CatchUp(Func<bool> isClosing)

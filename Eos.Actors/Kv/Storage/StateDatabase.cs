@@ -28,12 +28,12 @@ public sealed class StateRefused(string file, string what, string cure, Exceptio
         e switch
         {
             { IsDamage: true } => Damaged(file, e.Message, e),
-            { IsBusy: true } => new StateRefused(file, "is in use by another process", ": stop that one first", e),
+            { IsBusy: true } => new StateRefused(file, "is in use by another process", ": stop that process first", e),
             _ => Unusable(file, e),
         };
 
     internal static StateRefused Unusable(string file, Exception e) =>
-        new(file, $"can't be opened: {e.Message}", ". Make its folder exist, writable and with free space", e);
+        new(file, $"can't be opened: {e.Message}", ". Make sure that its folder exists, is writable and has free space", e);
 
     /// <summary>Checks whether the failure is a disk error, which may be transient.</summary>
     internal static bool MayPass(Exception failure) =>
@@ -85,7 +85,7 @@ internal static class StateDatabase
         try
         {
             if (db.Number("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
-                throw new IOException($"{file} is being read and can't be written again yet");
+                throw new IOException($"{file} is being read and can't be rewritten yet");
         }
         catch (SqliteFailure e)
         {
@@ -269,14 +269,14 @@ internal static class StateDatabase
         if (db.Number("PRAGMA application_id") != ApplicationId)
             throw new StateRefused(
                 db.Path,
-                "is a database, but no state of Eos",
+                "is a database, but not an Eos state file",
                 ": give the node a data folder of its own, or move the file away"
             );
         var format = db.Number("PRAGMA user_version");
         if (format is < FormatOfOneTable or > Format)
             throw new StateRefused(
                 db.Path,
-                $"has format {format}, this version of Eos knows {Format}",
+                $"has format {format}, but this version of Eos supports up to {Format}",
                 ": start the version that wrote it"
             );
         CheckLength(db);
@@ -293,7 +293,7 @@ internal static class StateDatabase
     private static string OwnerOf(SqliteFile db)
     {
         using var row = db.Query("SELECT cluster FROM identity WHERE id = 1").Rows();
-        return row.Next() ? row.Text(0) : throw StateRefused.Damaged(db.Path, "it does not say whose it is");
+        return row.Next() ? row.Text(0) : throw StateRefused.Damaged(db.Path, "it has no cluster id");
     }
 
     /// <summary>Detects truncation: the database and its WAL together must be large enough for all pages.</summary>
@@ -302,6 +302,6 @@ internal static class StateDatabase
         var bytes = SqliteFile.SizeOf(db.Path);
         var expected = db.Number("PRAGMA page_count") * db.Number("PRAGMA page_size");
         if (bytes < expected)
-            throw StateRefused.Damaged(db.Path, $"it has {bytes} bytes of {expected}");
+            throw StateRefused.Damaged(db.Path, $"it has only {bytes} bytes of {expected}");
     }
 }

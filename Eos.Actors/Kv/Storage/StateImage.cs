@@ -96,12 +96,12 @@ internal static class StateImage
         var input = new Sum(source);
         yield return Magic.Length + sizeof(uint);
         if (!input.Read(Magic.Length).AsSpan().SequenceEqual(Magic))
-            throw new InvalidDataException("it is no snapshot, or one of another version");
+            throw new InvalidDataException("the data is not a snapshot, or has an unsupported version");
         var headLength = input.Number();
         yield return source.Position + headLength + Lengths;
         var head = HeadCodec.Decode(input.Read(headLength));
         if (head.Cluster != cluster)
-            throw new InvalidDataException($"it is of cluster {head.Cluster}");
+            throw new InvalidDataException($"the snapshot belongs to cluster {head.Cluster}");
         begin(head.Mark);
         var digest = default(KvDigest);
         var last = Array.Empty<byte>();
@@ -112,16 +112,16 @@ internal static class StateImage
             var key = input.Read(length);
             var value = input.Read(size);
             if (digest.Rows > 0 && last.AsSpan().SequenceCompareTo(key) >= 0)
-                throw new InvalidDataException("its rows are out of order");
+                throw new InvalidDataException("the snapshot's rows are out of order");
             digest = digest.With(key, value);
             store(key, value);
             last = key;
         }
         var expected = input.Value;
         if (input.Number() != expected)
-            throw new InvalidDataException("its checksum is wrong");
+            throw new InvalidDataException("the snapshot's checksum is wrong");
         if (digest != head.Mark.Machine.Digest)
-            throw new InvalidDataException($"its rows have the digest {digest} instead of {head.Mark.Machine.Digest}");
+            throw new InvalidDataException($"the snapshot's rows have the digest {digest} instead of {head.Mark.Machine.Digest}");
     }
 
     /// <summary>Checks whether the file exists and matches its trailing checksum.</summary>
@@ -160,7 +160,7 @@ internal static class StateImage
         }
 
         public byte[] Read(uint count) =>
-            count <= Longest ? Read((int)count) : throw new InvalidDataException($"a length of {count}");
+            count <= Longest ? Read((int)count) : throw new InvalidDataException($"the snapshot has an invalid length of {count}");
 
         public byte[] Read(int count)
         {
@@ -171,7 +171,7 @@ internal static class StateImage
             }
             catch (EndOfStreamException e)
             {
-                throw new InvalidDataException("it is cut off", e);
+                throw new InvalidDataException("the snapshot is truncated", e);
             }
             _crc = Castagnoli.Update(_crc, bytes);
             return bytes;

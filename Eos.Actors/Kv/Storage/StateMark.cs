@@ -42,7 +42,7 @@ internal sealed record StateMark(LogPosition Position, TimeSpan LogTime, Members
             )
             .Rows();
         if (!row.Next())
-            throw StateRefused.Damaged(db.Path, "it does not say how far it has come");
+            throw StateRefused.Damaged(db.Path, "the row with its log position is missing");
         var members = row.Blob(3);
         var machine = new KvMark(
             new LogIndex(row.ULong(4)),
@@ -56,7 +56,7 @@ internal sealed record StateMark(LogPosition Position, TimeSpan LogTime, Members
             machine
         );
         if (row.Long(9) != mark.Sum(members))
-            throw StateRefused.Damaged(db.Path, "the row that says how far it has come has a wrong checksum");
+            throw StateRefused.Damaged(db.Path, "the row with its log position has a wrong checksum");
         return mark with { Membership = RaftWire.Members.Decode(members) };
     }
 

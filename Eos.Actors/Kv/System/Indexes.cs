@@ -94,7 +94,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
                     ? null
                     : new IndexRow(change.Key.ToArray(), IsNumber: true, entry.Value, Keys.Number((ulong)sum));
             default:
-                throw new InvalidOperationException($"no rule for index change {change.Change}");
+                throw new InvalidOperationException($"unhandled index change {change.Change}");
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class SystemSpace
             DropPages x => _pages.Drop(x, at),
             TakeNumbers x => _counters.Take(x),
             SetConfiguration x => _configuration.Set(x, at),
-            _ => throw new InvalidOperationException($"no rule for {entry.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled entry {entry.GetType().Name}"),
         };
 
     public IAnswer Answer(IQuestion question, TimeSpan now) =>
@@ -65,6 +65,6 @@ internal sealed class SystemSpace
             ReadPages x => _pages.Read(x),
             ListPages x => _pages.List(x),
             ReadConfiguration x => _configuration.Read(x),
-            _ => throw new InvalidOperationException($"no rule for {question.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled query {question.GetType().Name}"),
         };
 }

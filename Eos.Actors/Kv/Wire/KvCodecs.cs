@@ -98,12 +98,12 @@ internal static class KvCodecs
         for (var i = 0; i < requests.Length; i++)
         {
             if (sizes[i] > (ulong)(all.Length - at))
-                throw new InvalidDataException("requests have fewer words than they say");
+                throw new InvalidDataException("the requests have fewer arguments than their counts declare");
             requests[i] = new Request(ImmutableArray.Create(all, at, (int)sizes[i]));
             at += (int)sizes[i];
         }
         if (at != all.Length)
-            throw new InvalidDataException("requests have more words than they say");
+            throw new InvalidDataException("the requests have more arguments than their counts declare");
         return ImmutableCollectionsMarshal.AsImmutableArray(requests);
     }
 
@@ -120,11 +120,11 @@ internal static class KvCodecs
         var parts = r.ByteStrings(bytes);
         return all.Length == parts.Length
             ? [.. all.Zip(parts, (key, part) => new PageRow(key, part))]
-            : throw new InvalidDataException("pages have not as many keys as bytes");
+            : throw new InvalidDataException($"the message has {all.Length} page keys but {parts.Length} pages");
     }
 
     private static IndexChange Change(uint number) =>
         Enum.IsDefined((IndexChange)number)
             ? (IndexChange)number
-            : throw new InvalidDataException($"index change {number}");
+            : throw new InvalidDataException($"unknown index change {number}");
 }

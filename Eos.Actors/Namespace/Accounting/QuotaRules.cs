@@ -24,7 +24,7 @@ public static class QuotaRules
         if (!c.Call.Caller.IsPrivileged && !AccessRules.RightsOf(c.Call.Caller, s.Self!).Grants(AclFlags.SetQuota))
             return c.Refuse(Errno.NotPermitted, "you are not a quota administrator");
         if (c.Volume is null && c.Inodes is null)
-            return c.Refuse(Errno.Invalid, "neither volume nor inodes are given");
+            return c.Refuse(Errno.Invalid, "a volume limit or an inode limit is required");
         var limit = s.Quota.Limits.GetValueOrDefault(c.Subject);
         if (c.OnlyThere && (c.Volume is null || limit.Volume == 0) && (c.Inodes is null || limit.Inodes == 0))
             return c.Refuse(Errno.Invalid, $"no such quota is defined for {c.Subject}");
@@ -51,7 +51,7 @@ public static class QuotaRules
     public static Decision CorrectQuota(DirectoryState s, CorrectQuota c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root may change what is counted");
+            return c.Refuse(Errno.NotPermitted, "only root may correct quota usage");
         if (!s.Self!.IsQuotaNode)
             return NoNode(c);
         var sums = QuotaNode.Empty.UsageOf(c.Subject, s.Totals.Own, s.Totals.Below.Usage);
@@ -70,14 +70,14 @@ public static class QuotaRules
     public static Decision RecountQuota(DirectoryState s, RecountQuota c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root may have quota counted anew");
+            return c.Refuse(Errno.NotPermitted, "only root may recount quota usage");
         return s.Self!.IsQuotaNode ? Accept(c, new QuotaRecounted(c.StampAt(facts))) : NoNode(c);
     }
 
     public static Decision RecountTotals(DirectoryState s, RecountTotals c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root may have sizes counted anew");
+            return c.Refuse(Errno.NotPermitted, "only root may recount directory sizes");
         var sums = s.Entries.Sums();
         var opens = s.Opens.Values.Select(o => ImmutableArray.Create(new OwnerUsage(o.Owner, Usage.Measure(o))));
         return Accept(c, new TotalsRecounted(c.StampAt(facts), sums.Counts, UsageTable.Sum([sums.Own, .. opens])));
@@ -89,7 +89,7 @@ public static class QuotaRules
             return new QuotaSaid(q.Directory, q.Op, "", null);
         var subjects = SubjectsOf(s.Quota, q.Owner);
         if (subjects.Count == 0 && !q.AllowsUnlimited)
-            return new QuotaSaid(q.Directory, q.Op, $"uid={q.Owner.Uid} gid={q.Owner.Gid} has no quota here", null);
+            return new QuotaSaid(q.Directory, q.Op, $"uid={q.Owner.Uid} gid={q.Owner.Gid} has no quota on this quota node", null);
 
         var left = default(ulong?);
         foreach (var subject in subjects)
@@ -166,7 +166,7 @@ public static class QuotaRules
     private static string NameOf(QuotaSubject subject) =>
         subject == QuotaSubject.Project ? "the project" : subject.ToString();
 
-    private static Decision NoNode(ICommand c) => c.Refuse(Errno.Invalid, "is no quota node");
+    private static Decision NoNode(ICommand c) => c.Refuse(Errno.Invalid, "not a quota node");
 
     private static Decision Accept(ICommand c, IEvent e) => Decision.Accept(e, c.Done());
 }

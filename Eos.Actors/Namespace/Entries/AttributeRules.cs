@@ -73,7 +73,7 @@ public static class AttributeRules
         foreach (var key in c.Set.Keys.Concat(c.Removed))
         {
             if (!IsKey(key))
-                return new Refusal(Errno.Invalid, $"'{key}' is no attribute: sys.… and user.… are");
+                return new Refusal(Errno.Invalid, $"'{key}' is not a valid attribute name; use sys.NAME or user.NAME");
             if (!isOfDav && OwnershipRules.ChangeAttribute(c.Call.Caller, s.Self!, file, key) is { } denied)
                 return denied;
         }
@@ -87,7 +87,7 @@ public static class AttributeRules
             if (Check(key, value) is { } bad)
                 return bad;
             if (c.OnlyNew && attributes.ContainsKey(key))
-                return new Refusal(Errno.Exists, $"'{key}' is set");
+                return new Refusal(Errno.Exists, $"'{key}' is already set");
         }
         var missing = c.Removed.FirstOrDefault(key => !attributes.ContainsKey(key));
         return missing is null ? null : new Refusal(Errno.NoData, $"'{missing}' is not set");
@@ -114,7 +114,7 @@ public static class AttributeRules
         )
             return c.Refuse(denied);
         if (c.OfUser && !shares && !attributes.ContainsKey(EntryAcl.EvaluateKey))
-            return c.Refuse(Errno.Invalid, $"{EntryAcl.UserKey} says nothing without {EntryAcl.EvaluateKey}");
+            return c.Refuse(Errno.Invalid, $"{EntryAcl.UserKey} has no effect without {EntryAcl.EvaluateKey}");
         var (edit, bad) = AclEdit.Parse(c.Edit, c.OfUser);
         if (bad is not null)
             return c.Refuse(bad);
@@ -151,7 +151,7 @@ public static class AttributeRules
         return error
             ?? (
                 rules.Any(rule => (rule.Grants & ~allowed) != 0)
-                    ? new(Errno.NotPermitted, "an owner grants r, w, wo and x only")
+                    ? new(Errno.NotPermitted, "an owner may grant only r, w, wo and x")
                     : null
             );
     }
@@ -167,7 +167,7 @@ public static class AttributeRules
             EntryAcl.SysKey or EntryAcl.UserKey => AclText.Parse(value, key == EntryAcl.UserKey).Bad,
             OwnershipRules.MaskKey when OwnershipRules.Octal(value) is null => new Refusal(
                 Errno.Invalid,
-                $"'{value}' is no octal mask"
+                $"'{value}' is not an octal mask"
             ),
             _ when key.StartsWith("sys.forced.", StringComparison.Ordinal)
                     && IoPolicy.Check(key["sys.forced.".Length..], value) is { } io => io,
@@ -273,7 +273,7 @@ public static class AttributeRules
         ImmutableSortedDictionary<string, string> after
     ) =>
         SizeOf(after) is > MaxAll and var size && size > SizeOf(before)
-            ? new Refusal(Errno.NoSpace, $"all attributes together would have {size} bytes, the limit is {MaxAll}")
+            ? new Refusal(Errno.NoSpace, $"the attributes would total {size} bytes; the limit is {MaxAll}")
             : null;
 
     private static long SizeOf(ImmutableSortedDictionary<string, string> attributes) =>

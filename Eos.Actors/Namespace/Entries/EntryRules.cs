@@ -28,7 +28,7 @@ public static class EntryRules
         if (HardLinkRules.ValidateTaking(s, entry) is { } shared)
             return c.Refuse(shared);
         if (!file.IsLink && c.Only is { } only && only != file.Id)
-            return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
+            return c.Refuse(Errno.Stale, $"'{c.Name}' has been replaced by another file");
         if (WriterRules.ValidateRemoving(s, c.Name, file, c.Unwritten) is { } written)
             return c.Refuse(written);
         var versions = HiddenNames.VersionsOf(c.Name);
@@ -134,7 +134,7 @@ public static class EntryRules
         (source, target) switch
         {
             (_, null) => null,
-            (ChildEntry, FileEntry) => new Refusal(Errno.NotADirectory, $"'{c.To}' is no directory"),
+            (ChildEntry, FileEntry) => new Refusal(Errno.NotADirectory, $"'{c.To}' is not a directory"),
             (FileEntry, FileEntry replaced) when c.Overwrite => AccessRules.Check(
                 c.Call.Caller,
                 s.Self!,
@@ -244,15 +244,15 @@ public static class EntryRules
     public static Decision TagPlace(DirectoryState s, TagPlace c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root says where files are");
+            return c.Refuse(Errno.NotPermitted, "only root may change the locations of a file");
         if (s.Entries.Find(c.Name) is not FileEntry { File: { IsLink: false } file })
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         var isPlace = file.Content.Locations.Contains(c.Fs);
         var isWaiting = s.Unlinked.GetValueOrDefault(c.Fs)?.Contains(file.Id) == true;
         if (c.Tag == PlaceTag.Add && isPlace)
-            return c.Refuse(Errno.Exists, $"filesystem {c.Fs} is a location of '{c.Name}'");
+            return c.Refuse(Errno.Exists, $"filesystem {c.Fs} is already a location of '{c.Name}'");
         if (c.Tag != PlaceTag.Add && !isPlace && !isWaiting)
-            return c.Refuse(Errno.NoEntry, $"filesystem {c.Fs} is no location of '{c.Name}'");
+            return c.Refuse(Errno.NoEntry, $"filesystem {c.Fs} is not a location of '{c.Name}'");
 
         var done = c.Done();
         return c.Tag == PlaceTag.Unlink && !isPlace

@@ -151,7 +151,7 @@ public static class EntryShapes
                     w.Text(7, refused.Text);
                     break;
                 default:
-                    throw new InvalidOperationException($"no bytes for {v.GetType().Name} as a remembered answer");
+                    throw new InvalidOperationException($"cannot encode {v.GetType().Name} as a stored reply");
             }
         },
         r =>

@@ -17,16 +17,16 @@ public static class ConversionRules
     public static Decision Open(DirectoryState s, OpenConversion c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root changes layouts");
+            return c.Refuse(Errno.NotPermitted, "only root can change layouts");
         if (s.Entries.Find(c.Name) is not FileEntry entry || !IsSource(entry, c.Plan))
-            return c.Refuse(Errno.NoEntry, $"'{c.Name}' is not there any more, or has other bytes");
+            return c.Refuse(Errno.NoEntry, $"'{c.Name}' no longer exists or was modified");
         if (entry.File.Content.Locations.IsEmpty && !entry.File.IsOffline())
-            return c.Refuse(Errno.NoDevice, $"'{c.Name}' has no bytes to store in another way");
+            return c.Refuse(Errno.NoDevice, $"'{c.Name}' has no data to convert");
         // An earlier conversion does not block this one, because its initiator may have crashed.
         if (WriterRules.IsBeingWritten(s, c.Name))
             return c.Refuse(Errno.Busy, $"'{c.Name}' is being written");
         if (DeletionRules.InTheWay(s, c.Plan.File, c.Plan.Locations) is { IsEmpty: false } orders)
-            return c.Refuse(Errno.Busy, "earlier bytes of the file are not deleted yet") with { Effects = orders };
+            return c.Refuse(Errno.Busy, "old replicas of the file are not deleted yet") with { Effects = orders };
 
         var open = new OpenRecord(
             new OpenId(c.Call.Op),
@@ -45,14 +45,14 @@ public static class ConversionRules
     public static Decision Commit(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         if (FindSource(s, open) is not { } entry)
-            return Refuse(Errno.Busy, "the file was removed, renamed or written meanwhile");
+            return Refuse(Errno.Busy, "the file was removed, renamed or modified during the conversion");
         var content = entry.File.Content;
         var hasNewSum = c.Checksum.Type != content.Checksum.Type && c.Checksum.Type == open.Plan.Layout.Checksum;
         if (content.Size != c.Size || (content.Checksum != c.Checksum && !hasNewSum))
-            return Refuse(Errno.Invalid, "the bytes are not those of the file");
+            return Refuse(Errno.Invalid, "the size or checksum of the converted data does not match the file");
 
         if (c.Locations.Length < open.Plan.Locations.Length)
-            return Refuse(Errno.Busy, "not all new places have stored their stripes");
+            return Refuse(Errno.Busy, "not all new locations have stored their data");
         ImmutableArray<FsId> left = [.. content.Locations.Except(c.Locations)];
         return Decision.Accept(
             new FileCommitted(new Stamp(c.Op, 0, facts.Now), c.Open, c.Size, c.Checksum, c.Locations, c.Modified),

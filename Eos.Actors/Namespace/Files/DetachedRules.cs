@@ -26,11 +26,11 @@ public static class DetachedRules
         if (s.Seen.AnswerTo(c.Call.Op) is { } earlier)
             return Decision.Answer(earlier);
         if (s.DetachedOf(c.File) is not { } file)
-            return c.Refuse(Errno.NoEntry, $"no file {c.File} waits to be deleted");
+            return c.Refuse(Errno.NoEntry, $"file {c.File} is not waiting for deletion");
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
             return c.Refuse(denied);
         if (c.Forget && !c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root forgets files that are not deleted yet");
+            return c.Refuse(Errno.NotPermitted, "only root can forget files whose replicas are not deleted yet");
         var done = c.Done();
         ImmutableArray<Effect> orders = [.. file.Unlinked.Select(fs => DeletionRules.Order(fs, c.Directory, c.File))];
         return c.Forget
@@ -41,7 +41,7 @@ public static class DetachedRules
     public static Decision ForgetDeletions(DirectoryState s, ForgetDeletions c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root forgets deletions");
+            return c.Refuse(Errno.NotPermitted, "only root can discard pending deletions");
         var done = c.Done();
         var known = DeletionRules.WaitingAmong(s, c.Fs, c.Files);
         return known.IsEmpty

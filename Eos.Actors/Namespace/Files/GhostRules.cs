@@ -14,7 +14,7 @@ public static class GhostRules
     public static Decision DropGhosts(DirectoryState s, DropGhosts c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root drops ghosts");
+            return c.Refuse(Errno.NotPermitted, "only root can drop ghost entries");
         var done = c.Done();
         var here = s.Entries.WithReplicaOn(c.Fs, c.Files);
         var leaving = LeavingFrom(s, c.Fs);

@@ -21,11 +21,11 @@ internal static class ImportRules
             return early;
         if (import.MirrorKey.Length > 0)
             return !TreeRules.IsMirror(caller)
-                    ? new Refusal(Errno.NotPermitted, "only a mirror copies files with their keys")
+                    ? new Refusal(Errno.NotPermitted, "only a mirror can import files with mirror keys")
                 : directory.Id != import.Directory ? new Refusal(Errno.Stale, "the directory was renamed")
                 : null;
         if (import.Owner is not null && !caller.IsRoot)
-            return new Refusal(Errno.NotPermitted, "only root names the owner of a file");
+            return new Refusal(Errno.NotPermitted, "only root can set the owner of an uploaded file");
 
         var file = Apply(directory, EntryRules.EmptyFile(s, c.Call, c.Plan.File, 0, default, facts), import);
         return (replaced is null ? null : AccessRules.Check(caller, directory, Intent.Replace, replaced))

@@ -83,7 +83,7 @@ public static class OpenRules
     {
         var caller = c.Call.Caller;
         if (IsOther(c.Plan, replaced))
-            return new Refusal(Errno.Stale, $"'{c.Name}' is another file by now");
+            return new Refusal(Errno.Stale, $"'{c.Name}' was replaced or modified");
         if (replaced is not null && LockRules.Against(replaced.File, caller.Uid, caller.App, facts.Now) is { } locked)
             return locked;
         if (KeyRules.ValidateNew(s, c.Name, c.Plan) is { } taken)
@@ -96,7 +96,7 @@ public static class OpenRules
         }
         if (c.Plan.Versions is not null && HandoverRules.AgainstVersions(s, c.Name) is { } error)
             return error;
-        return c.Plan.Locations.IsEmpty ? new Refusal(Errno.NoSpace, "no filesystem for the file") : null;
+        return c.Plan.Locations.IsEmpty ? new Refusal(Errno.NoSpace, "no filesystem is available for the file") : null;
     }
 
     /// <summary>Checks whether an open was granted or renewed recently.</summary>
@@ -143,7 +143,7 @@ public static class OpenRules
     internal static Decision Renew(DirectoryState s, RenewOpen c, Facts facts)
     {
         if (!s.Opens.TryGetValue(c.Open, out var open) || open.Expires <= facts.Now)
-            return c.Refuse(Errno.Busy, "the open has ended");
+            return c.Refuse(Errno.Busy, "the open has expired or was closed");
         var file = (s.Entries.Find(open.Name) as FileEntry)?.File;
         if (AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, file) is { } refusal)
             return c.Refuse(refusal);
@@ -219,7 +219,7 @@ public static class OpenRules
     {
         var stamp = new Stamp(c.Op, 0, facts.Now);
         if ((open.Plan.Preserves is { } copy ? KeyHistory.Preserve(s, old, copy, stamp) : []) is not { } preserving)
-            return Refuse(c, new Refusal(Errno.Busy, "the copy of the earlier version is gone"));
+            return Refuse(c, new Refusal(Errno.Busy, "the copy of the previous version no longer exists"));
 
         var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
         {
@@ -252,8 +252,7 @@ public static class OpenRules
                 c,
                 new Refusal(
                     Errno.Busy,
-                    "this upload is not the current one: another one of the same name came later, or it was given "
-                        + "up or took too long"
+                    "this upload is no longer current: it was superseded by another upload of the same name, was abandoned or timed out"
                 )
             );
         var handover = s.Outbox.Values.FirstOrDefault(handover => handover.Successor == c.File);
@@ -266,13 +265,13 @@ public static class OpenRules
         if (open.File != c.File)
             return new Refusal(Errno.Invalid, $"the open is for file {open.File}, not {c.File}");
         if (!IsEnough(c.Locations.ToHashSet(), open.Plan))
-            return new Refusal(Errno.Invalid, "the replicas are not where they were planned");
+            return new Refusal(Errno.Invalid, "the replicas are not on the planned filesystems");
         if (open.Expires <= facts.Now)
             return new Refusal(Errno.Busy, "the upload took too long");
         if (open.Plan.Size is { } promised && promised != c.Size)
-            return new Refusal(Errno.Invalid, $"{promised} bytes were promised, {c.Size} came");
+            return new Refusal(Errno.Invalid, $"{promised} bytes were announced, but {c.Size} were received");
         if (c.Size > open.Plan.Limit)
-            return new Refusal(Errno.QuotaExceeded, $"{c.Size} bytes, quota left {open.Plan.Limit}");
+            return new Refusal(Errno.QuotaExceeded, $"the upload has {c.Size} bytes, but the remaining quota is {open.Plan.Limit}");
         return null;
     }
 
@@ -307,7 +306,7 @@ public static class OpenRules
         if (entry is not null && open.Fresh)
             return new Refusal(Errno.Exists, $"'{open.Name}' exists");
         if (IsOther(open.Plan, entry))
-            return new Refusal(Errno.Stale, $"'{open.Name}' is another file by now");
+            return new Refusal(Errno.Stale, $"'{open.Name}' was replaced or modified");
         if (
             (KeyRules.ValidateNew(s, open.Name, open.Plan) ?? SizeRules.Against(s.Self!.Attributes, c.Size)) is
             { } wrong

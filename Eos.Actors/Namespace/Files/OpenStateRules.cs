@@ -33,7 +33,7 @@ internal static class OpenStateRules
 
     private static readonly Refusal Fenced = new(
         Errno.InputOutput,
-        "the mount was silent for too long, and another client has opened the file since"
+        "the mount was unresponsive for too long, and another client has opened the file since"
     );
 
     public static OpenState OfNew(OpId op, Instant now) =>
@@ -42,7 +42,7 @@ internal static class OpenStateRules
     public static Decision Hold(DirectoryState s, Hold c, Facts facts)
     {
         if (Find(s, c.Name, c.File) is not { } file)
-            return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
+            return c.Refuse(Errno.Stale, $"'{c.Name}' was removed or replaced");
         var before = file.Opened ?? OpenState.None;
         if (c.HasChanges && before.Fenced.Contains(c.Mount))
             return c.Refuse(Fenced);

@@ -21,10 +21,10 @@ public static class ReplicaRules
     public static Decision AttachReplica(DirectoryState s, FstProtocol.AttachReplica c, Facts facts)
     {
         if (Find(s, c.Name, c.Replica.File) is not { } entry || entry.File.Open != c.Replica.Open)
-            return No(Errno.NoEntry, "the file is not there any more, or has other bytes");
+            return No(Errno.NoEntry, "the file no longer exists or was modified");
         var content = entry.File.Content;
         if (content.Size != c.Size || content.Checksum != c.Checksum)
-            return No(Errno.Invalid, "the replica is not what the directory has recorded");
+            return No(Errno.Invalid, "the size or checksum of the replica does not match the file");
         if (DeletionRules.InTheWay(s, c.Replica.File, c.Fs) is [var order])
             return No(Errno.Busy, "an earlier replica on that filesystem is not deleted yet").And(order);
 
@@ -37,7 +37,7 @@ public static class ReplicaRules
         if (Validate(c.Condition, s, entry, facts) is { } unmet)
             return isPlace && !content.Layout.IsCoded ? Decision.Answer(done) : No(unmet.Why, unmet.Text);
         if (content.Layout.IsCoded && replaced is null && content.Locations.Length >= content.Layout.Stripes)
-            return No(Errno.Exists, "the file has all its stripes");
+            return No(Errno.Exists, "the file has all its stripes already");
         if (c.Drops is { } heard && heard != content.Drops)
             return Decision.Answer(new FstProtocol.CommitUnknown(c.Op) { Drops = content.Drops });
 
@@ -80,7 +80,7 @@ public static class ReplicaRules
             || !entry.File.Content.Locations.Contains(c.Fs)
         )
             return Decision.Answer(
-                new FstProtocol.CommitRefused(c.Op, Errno.NoEntry, "the file is not there any more, or has other bytes")
+                new FstProtocol.CommitRefused(c.Op, Errno.NoEntry, "the file no longer exists or was modified")
             );
         var content = entry.File.Content;
         var done = new FstProtocol.Committed(c.Op, c.Replica.File);
@@ -102,7 +102,7 @@ public static class ReplicaRules
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         var locations = entry.File.Content.Locations;
         if (c.IsUnregistered && (locations.Contains(c.Fs) || s.Current.ContainsKey(c.Name)))
-            return c.Refuse(Errno.TryAgain, $"'{c.Name}' is changing");
+            return c.Refuse(Errno.TryAgain, $"'{c.Name}' is being written, or its replica on filesystem {c.Fs} is now registered");
         if (!c.IsUnregistered && !locations.Contains(c.Fs))
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
         if (c.Keeping is { } verified && !StillHas(entry.File, verified))
@@ -122,7 +122,7 @@ public static class ReplicaRules
     public static Decision SetLayout(DirectoryState s, SetLayout c, Facts facts)
     {
         if (!c.Call.Caller.IsRoot)
-            return c.Refuse(Errno.NotPermitted, "only root changes layouts");
+            return c.Refuse(Errno.NotPermitted, "only root can change layouts");
         return s.Entries.Find(c.Name) is FileEntry { File.IsLink: false } entry && entry.File.Id == c.File
             ? Decision.Accept(new LayoutChanged(c.StampAt(facts), c.Name, c.File, c.Layout), c.Done())
             : c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
@@ -133,7 +133,7 @@ public static class ReplicaRules
     {
         var count = file.Content.Locations.Length;
         if (file.Content.Layout is { IsCoded: true } coded && count <= coded.Needed)
-            return new Refusal(Errno.Busy, $"'{name}' has {count} stripes, and can't be read with fewer");
+            return new Refusal(Errno.Busy, $"'{name}' has {count} stripes and cannot be read with fewer");
         return count == 1 ? new Refusal(Errno.Busy, $"filesystem {fs} has the last replica of '{name}'") : null;
     }
 
@@ -143,7 +143,7 @@ public static class ReplicaRules
         if (condition is null)
             return null;
         if (!entry.File.Content.Locations.ToHashSet().SetEquals(condition.Places))
-            return new Refusal(Errno.TryAgain, "the places of the file have changed meanwhile");
+            return new Refusal(Errno.TryAgain, "the locations of the file have changed");
         if (WriterRules.FindOpen(s, entry.Name) is not { Plan.Updates: not null } update)
             return null;
 

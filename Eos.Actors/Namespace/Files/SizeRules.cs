@@ -17,10 +17,10 @@ public static class SizeRules
         size > Largest(attributes)
             ? new Refusal(
                 Errno.FileTooLarge,
-                $"{size} bytes: the directory takes files of {Largest(attributes)} bytes at most"
+                $"the file has {size} bytes, but the directory allows {Largest(attributes)} bytes at most"
             )
         : Number(attributes, MinSizeKey) is { } least && size < least
-            ? new Refusal(Errno.Invalid, $"{size} bytes: the directory takes files of {least} bytes at least")
+            ? new Refusal(Errno.Invalid, $"the file has {size} bytes, but the directory requires at least {least} bytes")
         : null;
 
     public static ulong Largest(IReadOnlyDictionary<string, string> attributes) =>

@@ -46,7 +46,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
     public Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch
         {
-            OpenFile c when _disowned.Contains(new OpenId(c.Call.Op)) => c.Refuse(Errno.Stale, "the open has ended"),
+            OpenFile c when _disowned.Contains(new OpenId(c.Call.Op)) => c.Refuse(Errno.Stale, "the open has expired or was closed"),
             OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting => WithReceipt(s, c, facts),
             FstProtocol.CommitFile c when FindLost(s, c) is { } open => TakeUp(s, c, open, facts),
             FstProtocol.WhoOwns q => WithEnd(s, q, facts),

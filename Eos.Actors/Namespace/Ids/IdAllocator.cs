@@ -48,9 +48,9 @@ public sealed class IdAllocator : ReceivePersistentActor
         Command<Reserve>(GrantUpTo);
         Command<DirectoryProtocol.Stop>(stop => DeferAsync(stop, _ => Context.Stop(Self)));
         Command<SaveSnapshotSuccess>(s => DeleteMessages(s.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(f => Log.Warning("snapshot of the numbers not saved: {0}", f.Cause.Message));
+        Command<SaveSnapshotFailure>(f => Log.Warning("failed to save a snapshot of the id allocator: {0}", f.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
-        Command<DeleteMessagesFailure>(f => Log.Warning("old events of the numbers not deleted: {0}", f.Cause.Message));
+        Command<DeleteMessagesFailure>(f => Log.Warning("failed to delete old events of the id allocator: {0}", f.Cause.Message));
     }
 
     public override string PersistenceId => Name;

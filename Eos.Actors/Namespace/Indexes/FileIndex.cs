@@ -28,7 +28,7 @@ internal static class FileIndex
             ? rows.IsEmpty
                 ? null
                 : NamespaceIndex.DirectoryOf(rows[0].Value.Span)
-            : throw new EosException(Errno.TryAgain, "the group does not answer");
+            : throw new EosException(Errno.TryAgain, "the metadata store does not respond");
 
     /// <summary>Returns the files in an id range that the index lists on a filesystem.</summary>
     /// <remarks>Pages start small, because each of many filesystems has few of the ids.</remarks>
@@ -47,7 +47,7 @@ internal static class FileIndex
             var answer = await look(new ScanIndex(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), after, rows))
                 .ConfigureAwait(false);
             if (answer is not IndexRows read)
-                throw new EosException(Errno.TryAgain, "the group does not answer");
+                throw new EosException(Errno.TryAgain, "the metadata store does not respond");
             files.UnionWith(
                 read.Rows.Select(row => NamespaceIndex.FileOf(row.Key.Span)).TakeWhile(file => file.Value <= last.Value)
             );

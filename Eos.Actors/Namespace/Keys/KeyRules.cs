@@ -37,7 +37,7 @@ internal static class KeyRules
 
         var meant = change.Version.Length > 0 ? key.Find(change.Version) : key.Current;
         if (change.Expects is { } expected && expected != (meant?.File.Open ?? default))
-            return c.Refuse(Errno.Stale, $"'{c.Name}' has changed meanwhile");
+            return c.Refuse(Errno.Stale, $"'{c.Name}' was modified concurrently");
         return change.Action switch
         {
             KeyAction.Publish => Publish(s, c, key, facts),
@@ -52,7 +52,7 @@ internal static class KeyRules
             KeyAction.ReplaceMetadata => ReplaceMetadata(s, c, key, facts),
             KeyAction.Describe when meant is not null => Describe(s, c, meant, facts),
             KeyAction.Describe => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
-            _ => c.Refuse(Errno.Invalid, "no such change of a key"),
+            _ => c.Refuse(Errno.Invalid, $"key action {change.Action} is not valid for this request"),
         };
     }
 
@@ -60,7 +60,7 @@ internal static class KeyRules
     {
         var isOfParts = c.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal);
         if (isOfParts && KeyOrder.Scan(s, ObjectNames.Parts, "").Skip(MaxUploads - 1).Any())
-            return c.Refuse(Errno.TooBig, $"the bucket has {MaxUploads} unfinished uploads");
+            return c.Refuse(Errno.TooBig, $"the bucket has reached the limit of {MaxUploads} unfinished uploads");
 
         var steps = ImmutableArray<IEvent>.Empty;
         if (StoredKey.PlainFile(s, c.Name) is { } file)
@@ -135,7 +135,7 @@ internal static class KeyRules
     private static Decision Publish(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
         if (FindUpload(s, c) is not { } upload)
-            return c.Refuse(Errno.NoEntry, "the upload is gone");
+            return c.Refuse(Errno.NoEntry, "the upload no longer exists");
         // Versioning may have been enabled during the upload.
         var hasVersions = key.Current?.File.IsNullVersion() == false || key.Earlier.Any();
         if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
@@ -174,7 +174,7 @@ internal static class KeyRules
             || s.Current.ContainsKey(current.Name)
             || file.Owner.Uid != OwnershipRules.OwnerOfNew(caller, s.Self!).Uid
         )
-            return c.Refuse(Errno.NotSupported, $"a copy of '{c.Name}' onto itself is a new file");
+            return c.Refuse(Errno.NotSupported, $"copying '{c.Name}' onto itself requires a new file");
 
         var denied = AccessRules.Check(caller, s.Self!, Intent.Create)
             ?? AccessRules.Check(caller, s.Self!, Intent.Update, current)
@@ -213,7 +213,7 @@ internal static class KeyRules
             )
             : KeyHistory.Preserve(s, current, c.Marker, stamp);
         if (kept is not { } steps)
-            return c.Refuse(Errno.Stale, $"the copy of '{c.Name}' is gone");
+            return c.Refuse(Errno.Stale, $"the copy of '{c.Name}' no longer exists");
 
         if (c.Shared is not null)
             return new Decision(steps, c.Done(), []);
@@ -232,7 +232,7 @@ internal static class KeyRules
     private static Decision Hide(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
         if (c.Change.Versioning == BucketVersioning.Off)
-            return c.Refuse(Errno.Invalid, "a bucket without versions has no delete markers");
+            return c.Refuse(Errno.Invalid, "an unversioned bucket cannot have delete markers");
         var (decision, refusal) = MakeRoom(s, c, key, Intent.Delete, facts);
         if (refusal is not null)
             return c.Refuse(refusal);
@@ -265,7 +265,7 @@ internal static class KeyRules
         var (first, second) = key.NextVersions();
         refusal ??=
             c.Name.Contains(ObjectNames.BeforeRank)
-                ? new Refusal(Errno.Invalid, "a key with U+0001 can't have versions")
+                ? new Refusal(Errno.Invalid, "a key that contains U+0001 cannot have versions")
             : facts.Format < Levels.OfEntryRoles && Encoding.UTF8.GetByteCount(first) > EosPath.MaxName
                 ? new Refusal(Errno.NameTooLong, $"'{c.Name}' is too long to have versions until `eos upgrade finish`")
             : ValidateName(s, first) ?? ValidateName(s, second);
@@ -301,11 +301,11 @@ internal static class KeyRules
     {
         var (caller, wanted) = (c.Call.Caller, c.Change.Attributes);
         if (wanted.Keys.FirstOrDefault(key => key != ObjectAttributes.Tags && !OfOwner.Contains(key)) is { } other)
-            return c.Refuse(Errno.Invalid, $"'{other}' is set with the bytes only");
+            return c.Refuse(Errno.Invalid, $"'{other}' can only be set by an upload");
         if (ValidateMoving(s, caller, Intent.Update, version) is { } denied)
             return c.Refuse(denied);
         if (wanted.Keys.Any(OfOwner.Contains) && !Owns(caller, s.Self!.Owner) && !Owns(caller, version.File.Owner))
-            return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory shares or locks it");
+            return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory can share or lock it");
         var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (
             wanted.ContainsKey(ObjectAttributes.Retention)
@@ -350,7 +350,7 @@ internal static class KeyRules
         ?? (
             s.Entries.Find(name) is null && !s.Prepared.ContainsKey(name)
                 ? null
-                : new Refusal(Errno.Exists, $"'{name}' is in the way")
+                : new Refusal(Errno.Exists, $"the name '{name}' is already in use")
         );
 
     private static Refusal? ValidateAttributes(ImmutableSortedDictionary<string, string> attributes)
@@ -358,9 +358,9 @@ internal static class KeyRules
         if (
             attributes.Keys.FirstOrDefault(key => !ObjectAttributes.IsKey(key) || !AttributeRules.IsKey(key)) is { } bad
         )
-            return new Refusal(Errno.Invalid, $"'{bad}' is no attribute of an object");
+            return new Refusal(Errno.Invalid, $"'{bad}' is not a valid object attribute");
         return attributes.Sum(one => (long)Encoding.UTF8.GetByteCount(one.Key + one.Value)) > AttributeRules.MaxAll / 2
-            ? new Refusal(Errno.TooBig, $"the attributes have more than {AttributeRules.MaxAll / 2} bytes")
+            ? new Refusal(Errno.TooBig, $"the attributes exceed the limit of {AttributeRules.MaxAll / 2} bytes")
             : null;
     }
 

@@ -46,7 +46,7 @@ internal static class HardLinkRules
         && IsShared(file)
         && SharedNames.Of(file.File) is var names
         && (!names.Away.IsEmpty || names.Here.Any(name => FindLink(s, name)?.Link == file.Name))
-            ? new Refusal(Errno.Busy, $"'{entry.Name}' has the bytes of hard links, and goes with their last name")
+            ? new Refusal(Errno.Busy, $"'{entry.Name}' holds the data of hard links and is removed with the last of them")
             : null;
 
     public static Decision Link(DirectoryState s, AddName c, Facts facts)
@@ -89,7 +89,7 @@ internal static class HardLinkRules
     public static Decision Leave(DirectoryState s, CommitMove c, FileEntry shared, Facts facts)
     {
         if (!c.Call.Caller.IsRoot || c.NewName != c.Name)
-            return MoveRules.Abort(c, new Refusal(Errno.Busy, $"'{c.Name}' has the bytes of hard links"), facts);
+            return MoveRules.Abort(c, new Refusal(Errno.Busy, $"'{c.Name}' holds the data of hard links and cannot be moved"), facts);
 
         var stamp = c.StampAt(facts);
         var names = SharedNames.Of(shared.File);
@@ -102,7 +102,7 @@ internal static class HardLinkRules
                 new MoveCommitted(c.Directory, c.Call.Op, leaving.Departing(entry)),
                 []
             )
-            : MoveRules.Abort(c, new Refusal(Errno.NoEntry, $"no name leads to '{c.Name}'"), facts);
+            : MoveRules.Abort(c, new Refusal(Errno.NoEntry, $"no hard link refers to '{c.Name}'"), facts);
     }
 
     /// <summary>Returns the file to link to, or null if it was removed after the gateway looked it up.</summary>
@@ -118,9 +118,9 @@ internal static class HardLinkRules
         if (source is not { File: var file })
             return new Refusal(Errno.Stale, $"'{name}' was renamed or removed");
         if (file.IsLink)
-            return new Refusal(Errno.NotPermitted, "directories and symbolic links have one name");
+            return new Refusal(Errno.NotPermitted, "directories and symbolic links cannot be hard-linked");
         if (SharedNames.CountIn(file) >= SharedNames.Max)
-            return new Refusal(Errno.TooManyLinks, $"a file has at most {SharedNames.Max} names");
+            return new Refusal(Errno.TooManyLinks, $"a file can have at most {SharedNames.Max} names");
 
         var hidden = HiddenOf(source);
         if (hidden != source.Name && (s.Entries.Find(hidden) is not null || s.Prepared.ContainsKey(hidden)))

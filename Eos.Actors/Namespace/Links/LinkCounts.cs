@@ -58,7 +58,7 @@ internal static class LinkCounts
     public static Decision Claim(DirectoryState s, ClaimName c, Facts facts) =>
         FindLink(s, c.Name) is { } link && FindShared(s, link.Link) is { } shared
             ? Recount(s, Decision.Answer(c.Done()), c.StampAt(facts), shared, [c.Name], [], [])
-            : c.Refuse(Errno.NoEntry, $"'{c.Name}' is no link to a file of its directory");
+            : c.Refuse(Errno.NoEntry, $"'{c.Name}' is not a hard link to a file in the same directory");
 
     public static Decision Forget(DirectoryState s, ForgetLink c, Facts facts) =>
         FindShared(s, c.Name) is { } shared

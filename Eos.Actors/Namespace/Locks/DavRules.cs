@@ -72,7 +72,7 @@ internal static class DavRules
             if (text.Length == 0)
                 continue;
             if (WriteLock.Parse(key, text) is not { } wanted)
-                return (c, new Refusal(Errno.Invalid, $"'{text}' is no lock"));
+                return (c, new Refusal(Errno.Invalid, $"'{text}' is not a valid WebDAV lock"));
             if (ValidateNewLock(wanted, held.FindAll(one => one.Key != key)) is { } taken)
                 return (c, taken);
 
@@ -101,7 +101,7 @@ internal static class DavRules
             return AccessRules.Check(caller, directory, Intent.Update, file);
         var isOthers = (directory.Mode & Permission.Sticky) != 0 && caller.Uid != directory.Owner.Uid && !caller.IsRoot;
         return isOthers
-            ? new Refusal(Errno.NotPermitted, "the directory is sticky, and belongs to somebody else")
+            ? new Refusal(Errno.NotPermitted, "the directory is sticky and belongs to another user")
             : AccessRules.Check(caller, directory, Intent.Create)
                 ?? AccessRules.Check(caller, directory, Intent.Update);
     }
@@ -110,7 +110,7 @@ internal static class DavRules
     {
         if (others.Find(other => !other.IsShared || !wanted.IsShared) is { } conflict)
             return Locked(conflict);
-        return others.Count < MaxLocks ? null : new Refusal(Errno.NoSpace, $"an entry takes {MaxLocks} locks");
+        return others.Count < MaxLocks ? null : new Refusal(Errno.NoSpace, $"an entry can have at most {MaxLocks} locks");
     }
 
     private static IEnumerable<WriteLock> Of(DirectoryRecord directory, FileRecord file, long now) =>

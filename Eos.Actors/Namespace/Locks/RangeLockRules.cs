@@ -24,7 +24,7 @@ internal static class RangeLockRules
     public static Decision Set(DirectoryState s, PosixProtocol.SetLocks c, Facts facts)
     {
         if (s.Entries.Find(c.Name) is not FileEntry { File: var file } || file.Id != c.File)
-            return c.Refuse(Errno.Stale, $"'{c.Name}' is another file by now");
+            return c.Refuse(Errno.Stale, $"'{c.Name}' was removed or replaced");
 
         var all = Read(file);
         var others = all.FindAll(held => held.Mount != c.Claim.Mount && held.Until > facts.Now.Seconds);
@@ -51,13 +51,13 @@ internal static class RangeLockRules
         if (!holds && !mayWrite && AccessRules.Check(caller, s.Self!, Intent.Read, file) is { } denied)
             return denied;
         if (isRenewal && !holds)
-            return new Refusal(Errno.TimedOut, "the locks were not renewed in time, and are lost");
+            return new Refusal(Errno.TimedOut, "the locks were lost because they were not renewed in time");
         if (locks.Any(own => own.First < 0 || own.Last < own.First || !Enum.IsDefined(own.Kind)))
-            return new Refusal(Errno.Invalid, "that is no lock of a range");
+            return new Refusal(Errno.Invalid, "invalid lock range or type");
         if (others.Count + locks.Length > MaxLocks)
-            return new Refusal(Errno.NoLocks, $"a file has at most {MaxLocks} locks");
+            return new Refusal(Errno.NoLocks, $"a file can have at most {MaxLocks} locks");
         return locks.Any(own => others.Exists(held => held.Lock.Excludes(own)))
-            ? new Refusal(Errno.TryAgain, "it is locked on another mount")
+            ? new Refusal(Errno.TryAgain, "the file is locked on another mount")
             : null;
     }
 

@@ -30,7 +30,7 @@ public static class HandoverRules
         if (EosPath.CheckName(versions) is { } bad)
             return bad;
         return s.Entries.Find(versions) is FileEntry
-            ? new Refusal(Errno.NotADirectory, $"'{versions}' is no directory and can't have versions")
+            ? new Refusal(Errno.NotADirectory, $"cannot keep versions: '{versions}' is not a directory")
             : null;
     }
 
@@ -42,7 +42,7 @@ public static class HandoverRules
         if (plan is { Versions: not null } && !replaced.File.IsLink)
             return AgainstVersions(s, replaced.Name);
         return plan is { Bin: { } bin } && bin.File != replaced.File.Id
-            ? new Refusal(Errno.TryAgain, $"'{replaced.Name}' is another file by now")
+            ? new Refusal(Errno.TryAgain, $"'{replaced.Name}' was replaced by another file")
             : null;
     }
 
@@ -133,7 +133,7 @@ public static class HandoverRules
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
             return c.Refuse(denied);
         if (file.File.Id != c.File)
-            return c.Refuse(Errno.TryAgain, $"'{c.Name}' is another file by now");
+            return c.Refuse(Errno.TryAgain, $"'{c.Name}' was replaced by another file");
         if (WriterRules.ValidateRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
             return c.Refuse(written);
         if (HardLinkRules.ValidateTaking(s, file) is { } shared)

@@ -77,13 +77,13 @@ public static class MoveRules
                 ? Decision.Answer(done)
                 : Await(held, new Unknown(c.Directory, op), facts);
         if (c.IsLink && s.Seen.AnswerTo(op) is not null)
-            return c.Refuse(Errno.Stale, "this operation has ended before");
+            return c.Refuse(Errno.Stale, "this operation has already ended");
         if (AnswerRepeated(s, c) is { } answered)
             return answered;
         if (AnswerUnlessLive(s, c, facts) is { } notLive)
             return notLive;
         if (s.Seen.IsFull(op, c.Call.AnsweredBelow))
-            return c.Refuse(Errno.TryAgain, "too many operations without an answer");
+            return c.Refuse(Errno.TryAgain, "too many unacknowledged operations");
 
         var refusal = EosPath.CheckName(c.Name)
             ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameIn)
@@ -111,7 +111,7 @@ public static class MoveRules
             case ChildEntry when !c.IsDirectory && c.Overwrite:
                 return new Refusal(Errno.IsADirectory, $"'{c.Name}' is a directory");
             case FileEntry when c.IsDirectory:
-                return new Refusal(Errno.NotADirectory, $"'{c.Name}' is no directory");
+                return new Refusal(Errno.NotADirectory, $"'{c.Name}' is not a directory");
             case FileEntry file when c.Overwrite:
                 return AccessRules.Check(c.Call.Caller, s.Self!, Intent.Replace, file)
                     ?? HandoverRules.AgainstDisplacing(s, file, c.Displaces);
@@ -244,7 +244,7 @@ public static class MoveRules
         // The move has finished, and the query is stale.
         if (s.Seen.AnswerTo(op) is not null)
             return Decision.Nothing;
-        const string Text = "the renaming took too long and was given up";
+        const string Text = "the rename took too long and was aborted";
         return Decision.Accept(new MoveAborted(c.StampAt(facts), Errno.Busy, Text), never);
     }
 
@@ -263,7 +263,7 @@ public static class MoveRules
     {
         if (s.Seen.AnswerTo(c.Call.Op) is { } earlier)
             return Decision.Answer(earlier);
-        return s.Seen.IsAnswered(c.Call.Op) ? c.Refuse(Errno.Stale, "this operation has been answered before") : null;
+        return s.Seen.IsAnswered(c.Call.Op) ? c.Refuse(Errno.Stale, "this operation has already been answered") : null;
     }
 
     private static Decision? AnswerUnlessLive(DirectoryState s, IMove c, Facts facts) =>

@@ -47,9 +47,9 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         Command<Repeat>(_ => SendQuestion());
         Command<DirectoryProtocol.Stop>(stop => DeferAsync(stop, _ => Context.Stop(Self)));
         Command<SaveSnapshotSuccess>(s => DeleteMessages(s.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(f => Log.Warning("snapshot of the mover not saved: {0}", f.Cause.Message));
+        Command<SaveSnapshotFailure>(f => Log.Warning("failed to save a snapshot of the directory mover: {0}", f.Cause.Message));
         Command<DeleteMessagesSuccess>(_ => { });
-        Command<DeleteMessagesFailure>(f => Log.Warning("old events of the mover not deleted: {0}", f.Cause.Message));
+        Command<DeleteMessagesFailure>(f => Log.Warning("failed to delete old events of the directory mover: {0}", f.Cause.Message));
     }
 
     public override string PersistenceId => Name;

@@ -73,7 +73,7 @@ public static class MoverProtocol
                     Current = null,
                     Ended = (Ended.Length < MaxEnded ? Ended : Ended.RemoveAt(0)).Add(x),
                 },
-                _ => throw new InvalidOperationException($"no fold for {e.GetType().Name}"),
+                _ => throw new InvalidOperationException($"unhandled event {e.GetType().Name}"),
             };
 
         /// <summary>Returns the event that starts a request as the next move.</summary>

@@ -103,7 +103,7 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
         {
             if (at == moved)
             {
-                End = End with { Why = Errno.Invalid, Text = "a directory can't be moved below itself" };
+                End = End with { Why = Errno.Invalid, Text = "a directory cannot be moved below itself" };
                 yield break;
             }
             if (at == DirectoryId.Root)
@@ -116,13 +116,13 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
                 End = End with
                 {
                     Why = Errno.NoEntry,
-                    Text = "the directory that it was to be moved into is not there any more",
+                    Text = "the destination directory no longer exists",
                 };
                 yield break;
             }
             at = found.Self.Parent;
         }
-        End = End with { Why = Errno.Loop, Text = "the way to the root has no end" };
+        End = End with { Why = Errno.Loop, Text = "the chain of parent directories does not reach the root" };
     }
 
     /// <summary>Sets the moved directory's parent, initializing the directory first if necessary.</summary>

@@ -46,7 +46,7 @@ public static class AccessRules
                 Intent.Create
             ),
             ChildEntry child => Judge(caller, directory, intent, child.Seed.Owner, null),
-            _ => throw new InvalidOperationException($"no owner of {entry.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled entry type {entry.GetType().Name}"),
         };
 
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, FileRecord file) =>
@@ -199,7 +199,7 @@ public static class AccessRules
                     && !MayNot(rights, AclFlags.Update),
                 _ => false,
             };
-        return isAllowed ? null : new Refusal(Errno.AccessDenied, "no permission for the file of this hard link");
+        return isAllowed ? null : new Refusal(Errno.AccessDenied, "no permission to access the target of this hard link");
     }
 
     /// <summary>Checks access to a version. Its own deny rules apply, so a new file cannot expose it.</summary>
@@ -213,7 +213,7 @@ public static class AccessRules
                 ? null
                 : new(Errno.AccessDenied, "no permission to read"),
             Intent.Delete or Intent.RenameOut => access.MayRemove ? null : No("no permission to remove"),
-            _ => No("a version can't be changed"),
+            _ => No("a version cannot be modified"),
         };
 
     private static bool IsVersion(FileEntry entry) =>
@@ -278,7 +278,7 @@ public static class AccessRules
     private static Refusal? Update(Caller caller, DirectoryRecord directory, AclRights rights, Owner? of)
     {
         if (MayNot(rights, AclFlags.Update))
-            return No("no permission to change what is there");
+            return No("no permission to modify or replace an existing entry");
         return ValidateTaking(caller, directory, of);
     }
 
@@ -293,7 +293,7 @@ public static class AccessRules
         if (ValidateTaking(caller, directory, of) is { } sticky)
             return sticky;
         if (rights.IsWriteOnce && MayNot(rights, AclFlags.Delete))
-            return No("what is written once can't be removed");
+            return No("write-once entries cannot be removed");
         var isOwner = of?.Uid == caller.Uid || (caller.Uid == directory.Owner.Uid && writesByBits);
         var isExempt = caller.Token is null && isOwner;
         return rights.Denies(AclFlags.Delete) && !isExempt ? No("no permission to remove") : null;
@@ -316,7 +316,7 @@ public static class AccessRules
             return null;
         return caller.Uid == owner.Uid || caller.Uid == directory.Owner.Uid
             ? null
-            : No("the directory is sticky, and this belongs to somebody else");
+            : No("the directory is sticky and the entry belongs to another user");
     }
 
     private static bool MayNot(AclRights rights, AclFlags flag) =>

@@ -167,7 +167,7 @@ public static class OwnershipRules
         && !AttributeRules.Effective(caller, directory).ContainsKey(MaskKey)
         && (file is null || PosixRules.Counts(directory, file))
             ? MayChangeMode(caller, directory, file)
-            : No($"only an owner shares, and not under {MaskKey}; a file needs POSIX permissions");
+            : No($"only the owner can share an entry, and not where {MaskKey} is set; a file also needs POSIX permissions");
 
     /// <summary>Checks whether the caller may see <c>sys.*</c> attributes, by being allowed to change some.</summary>
     public static bool SeesSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file = null) =>

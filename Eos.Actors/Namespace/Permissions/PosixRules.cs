@@ -113,12 +113,12 @@ internal static class PosixRules
     public static Refusal? Check(string key, string value) =>
         key switch
         {
-            Key when value != Posix => new(Errno.Invalid, $"{Key} is '{Posix}', or not set"),
+            Key when value != Posix => new(Errno.Invalid, $"{Key} must be '{Posix}' or unset"),
             PosixAcl.AccessKey
             or PosixAcl.DefaultKey
                 when PosixAcl.Parse(value) is not { } acl || (key == PosixAcl.DefaultKey && !acl.IsComplete) => new(
                 Errno.Invalid,
-                $"'{value}' is no POSIX ACL such as u::rwx,u:1001:r-x,g::r-x,m::r-x,o::---"
+                $"'{value}' is not a valid POSIX ACL; example: u::rwx,u:1001:r-x,g::r-x,m::r-x,o::---"
             ),
             _ => null,
         };
@@ -129,7 +129,7 @@ internal static class PosixRules
             ? OwnershipRules.MayChangeMode(caller, directory, file)
             : new Refusal(
                 Errno.NotSupported,
-                $"POSIX ACLs need {Key}={Posix}, and only directories have a default one"
+                $"POSIX ACLs require {Key}={Posix}, and only directories can have a default ACL"
             );
 
     private static bool IsSet(ImmutableSortedDictionary<string, string> attributes) =>

@@ -63,12 +63,12 @@ internal static class LruRules
             Expire when MatchesOf(value, isGlob: false) is null => Invalid(
                 key,
                 value,
-                "REGEX:AGE[:<SIZE|:>SIZE], several parted by commas"
+                "a comma-separated list of REGEX:AGE[:<SIZE|:>SIZE]"
             ),
             Convert when MatchesOf(value, isGlob: true) is null => Invalid(
                 key,
                 value,
-                "GLOB:AGE[:<SIZE|:>SIZE], several parted by commas"
+                "a comma-separated list of GLOB:AGE[:<SIZE|:>SIZE]"
             ),
             Low or High when PartOf(value) is null => Invalid(key, value, "a percentage above 0 and below 100"),
             _ => null,
@@ -81,7 +81,7 @@ internal static class LruRules
             .FirstOrDefault(refusal => refusal is not null);
         var (low, high) = (PartOf(Text(Low)), PartOf(Text(High)));
         if (low > high)
-            fault ??= new Refusal(Errno.Invalid, $"{Low} is above {High}");
+            fault ??= new Refusal(Errno.Invalid, $"{Low} must not be above {High}");
 
         return new LruPolicy(
             AgeOf(Text(Empty)),
@@ -95,7 +95,7 @@ internal static class LruRules
     }
 
     private static Refusal Invalid(string key, string value, string wanted) =>
-        new(Errno.Invalid, $"{key} is {wanted}, not '{value}'");
+        new(Errno.Invalid, $"{key} must be {wanted}, not '{value}'");
 
     private static double? PartOf(string text) =>
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)

@@ -68,15 +68,15 @@ public sealed record RecyclePolicy
             case "lifetime":
                 return LongSpan.Parse(value) is { } life && life >= ShortestLifetime
                     ? (this with { Lifetime = life }, null)
-                    : Bad("a time of 60 s at least");
+                    : Bad("a duration of at least 60 s");
             case "collect-interval":
                 return LongSpan.Parse(value) is { } collect && collect >= ShortestInterval
                     ? (this with { CollectInterval = collect }, null)
-                    : Bad("a time of 10 s at least");
+                    : Bad("a duration of at least 10 s");
             case "remove-interval":
                 return LongSpan.Parse(value) is { } remove && remove >= ShortestInterval
                     ? (this with { RemoveInterval = remove }, null)
-                    : Bad("a time of 10 s at least");
+                    : Bad("a duration of at least 10 s");
             case "size":
                 return ByteCount.Parse(value) is { } size
                     ? (this with { Size = size }, null)

@@ -23,7 +23,7 @@ public static class RemovalRules
         if (s.Removal is { } removal)
             return removal.Op == c.Call.Op ? Decision.Answer(done) : AwaitParent(s, c, facts);
         if (s.Self!.Id == DirectoryId.Root)
-            return c.Refuse(Errno.Busy, "the root can't be removed");
+            return c.Refuse(Errno.Busy, "the root directory cannot be removed");
         if (s.Self.IsQuotaNode && !QuotaRules.MayEnd(c.Call.Caller))
             return c.Refuse(Errno.Busy, "is a quota node");
         if (s.Entries.Count > 0)
@@ -53,7 +53,7 @@ public static class RemovalRules
     public static Decision RemoveChild(DirectoryState s, RemoveChild c, Facts facts)
     {
         if (s.Aborted.Any(a => a.Child == c.Child && a.Removal == c.Call.Op))
-            return c.Refuse(Errno.Busy, "the removal took too long and was given up");
+            return c.Refuse(Errno.Busy, "the removal took too long and was aborted");
         if (s.Entries.Find(c.Name) is not ChildEntry child || child.Id != c.Child)
             return c.Refuse(Errno.NoEntry, $"no such directory '{c.Name}'");
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, child) is { } denied)
@@ -70,7 +70,7 @@ public static class RemovalRules
         var isSealedByIt = s.Life == Life.Sealed && s.Removal!.Value.Op == c.Call.Op;
         return isSealedByIt || s.Life == Life.Unborn
             ? Decision.Accept(new Buried(c.StampAt(facts)), done)
-            : c.Refuse(Errno.Busy, "not sealed by this operation");
+            : c.Refuse(Errno.Busy, "the directory was not sealed by this operation");
     }
 
     /// <summary>Reports the final outcome of a removal, aborting it if still pending. Runs in the parent.</summary>

@@ -37,15 +37,15 @@ internal sealed record TakeVersion(DirectoryId Directory, Call Call, string Name
     Decision ICommand.Decide(DirectoryState directory, Facts facts)
     {
         if (!Call.Caller.IsRoot)
-            return this.Refuse(Errno.NotPermitted, "only root says which bytes a file has");
+            return this.Refuse(Errno.NotPermitted, "only root can replace the recorded contents of a file");
         if (
             directory.Entries.Find(Name) is not FileEntry { File: var file }
             || file.Id != Found.Id
             || file.Open != Replaces
         )
-            return this.Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
+            return this.Refuse(Errno.Stale, $"'{Name}' was modified concurrently");
         if (Found.Content.Locations.Any(fs => directory.Unlinked.GetValueOrDefault(fs)?.Contains(file.Id) == true))
-            return this.Refuse(Errno.Busy, $"a filesystem has orders to delete what was found of '{Name}'");
+            return this.Refuse(Errno.Busy, $"the data found for '{Name}' is waiting for deletion on a filesystem");
         var times = file.Times with { Changed = facts.Now, Modified = Found.Times.Modified };
         var taken = file with { Open = Found.Open, Content = Found.Content, Times = times };
         return Decision.Accept(new FileMade(this.StampAt(facts), Name, taken), this.Done());

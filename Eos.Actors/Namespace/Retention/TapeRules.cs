@@ -64,7 +64,7 @@ internal static class TapeRules
         if (Validate(c.Call.Caller, s.Self!, c.Step) is { } denied)
             return c.Refuse(denied);
         if (c.Text.Length > LongestText)
-            return c.Refuse(Errno.TooBig, $"at most {LongestText} characters are kept");
+            return c.Refuse(Errno.TooBig, $"the text exceeds the limit of {LongestText} characters");
         return c.Step switch
         {
             TapeStep.Stage => Stage(c, file, facts),
@@ -73,21 +73,21 @@ internal static class TapeRules
                 [.. file.Requests().Except([c.Text])],
                 facts
             ),
-            TapeStep.Abort => c.Refuse(Errno.Invalid, $"request '{c.Text}' does not wait for it"),
+            TapeStep.Abort => c.Refuse(Errno.Invalid, $"request '{c.Text}' is not waiting for this file"),
             TapeStep.Evict or TapeStep.EvictNow => Evict(s, c, file, facts),
             TapeStep.Archived when c.Text == TapeCopy.VersionOf(file) => Change(
                 c,
                 facts,
                 [(TapeCopy.CopyKey, c.Text), (TapeCopy.ArchiveErrorKey, null)]
             ),
-            TapeStep.Archived => c.Refuse(Errno.Stale, $"its version is {TapeCopy.VersionOf(file)}, not '{c.Text}'"),
+            TapeStep.Archived => c.Refuse(Errno.Stale, $"the file's version is {TapeCopy.VersionOf(file)}, not '{c.Text}'"),
             TapeStep.ArchiveFailed => Change(c, facts, [(TapeCopy.ArchiveErrorKey, Reason(c))]),
             TapeStep.RetrieveFailed => Change(
                 c,
                 facts,
                 [(TapeCopy.RetrieveErrorKey, Reason(c)), (TapeCopy.RequestsKey, null), (TapeCopy.RequestTimeKey, null)]
             ),
-            _ => c.Refuse(Errno.Invalid, "no such step"),
+            _ => c.Refuse(Errno.Invalid, $"unknown tape step {c.Step}"),
         };
     }
 
@@ -97,23 +97,23 @@ internal static class TapeRules
         if (caller.IsPrivileged)
             return null;
         if (step is TapeStep.Archived or TapeStep.ArchiveFailed or TapeStep.RetrieveFailed)
-            return new Refusal(Errno.NotPermitted, "only administrators speak for the tape system");
+            return new Refusal(Errno.NotPermitted, "only administrators can report results for the tape system");
         return AccessRules.RightsOf(caller, directory).Grants(AclFlags.Prepare)
             ? null
-            : new Refusal(Errno.NotPermitted, "it takes the right p in the directory");
+            : new Refusal(Errno.NotPermitted, "the ACL permission 'p' is required on the directory");
     }
 
     private static Decision Stage(ChangeTape c, FileRecord file, Facts facts)
     {
         if (c.Text.Length == 0 || c.Text.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
-            return c.Refuse(Errno.Invalid, "the id of a request is one word");
+            return c.Refuse(Errno.Invalid, "a request id must not be empty or contain whitespace or control characters");
         if (file.IsOnDisk())
             return Change(c, facts, [(TapeCopy.EvictCounterKey, Number(file.Holders() + 1))]);
         if (!file.IsOnTape())
-            return c.Refuse(Errno.NoData, "it is neither on disk nor on tape");
+            return c.Refuse(Errno.NoData, "the file is neither on disk nor on tape");
         string[] requests = [.. file.Requests().Union([c.Text])];
         return requests.Length > MaxRequests
-            ? c.Refuse(Errno.TooManyUsers, $"{MaxRequests} requests wait for it already")
+            ? c.Refuse(Errno.TooManyUsers, $"{MaxRequests} requests are already waiting for this file")
             : Await(c, requests, facts, since: file.Attributes.GetValueOrDefault(TapeCopy.RequestTimeKey));
     }
 
@@ -132,15 +132,15 @@ internal static class TapeRules
     private static Decision Evict(DirectoryState s, ChangeTape c, FileRecord file, Facts facts)
     {
         if (!file.IsOnTape())
-            return c.Refuse(Errno.Invalid, "it has no copy on tape");
+            return c.Refuse(Errno.Invalid, "the file has no copy on tape");
         if (c.Step == TapeStep.Evict && file.ReleasedRequests().Contains(c.Text))
             return Decision.Answer(c.Done());
         if (c.Step == TapeStep.Evict && file.Holders() > 1)
             return Release(c, file, facts);
         if (WriterRules.FindOpen(s, c.Name) is not null && !file.Content.Locations.IsEmpty)
-            return c.Refuse(Errno.Busy, "it is being written");
+            return c.Refuse(Errno.Busy, "the file is being written");
         if (c.Fs is { } only && !file.Content.Locations.Contains(only))
-            return c.Refuse(Errno.NoEntry, $"it has no replica on filesystem {only}");
+            return c.Refuse(Errno.NoEntry, $"the file has no replica on filesystem {only}");
         // An empty file keeps its replicas, because it cannot be read without one.
         var dropped =
             file.Content.Size == 0 ? [] : file.Content.Locations.RemoveAll(fs => c.Fs is { } one && fs != one);

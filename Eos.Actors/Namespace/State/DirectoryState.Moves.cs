@@ -71,7 +71,7 @@ public sealed partial record DirectoryState
                 .WithEntry(new FileEntry(x.Name, PosixRules.Arriving(Self!, moved.File).ChangedAt(x.Stamp.At)))
                 .WithUnlinked(moved.File.Id, moved.Unlinked),
             ChildEntry child => next.WithEntry(new ChildEntry(x.Name, child.Seed with { Parent = Self!.Id })),
-            var other => throw new InvalidOperationException($"no way to move {other.GetType().Name} in"),
+            var other => throw new InvalidOperationException($"cannot move an entry of type {other.GetType().Name} into a directory"),
         };
     }
 

@@ -94,7 +94,7 @@ public sealed class DirectoryMemory : ReceiveActor
             _asleep++;
         }
         _log.Info(
-            "directories use {0} of {1} bytes: {2} go to sleep, {3} stay awake",
+            "directories use {0} bytes, but the target is {1}: unloading {2} directories, keeping {3}",
             used,
             wanted,
             _asleep - before,

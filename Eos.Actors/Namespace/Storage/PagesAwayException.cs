@@ -9,7 +9,7 @@ namespace Eos.Namespace;
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
-    : Exception("pages that are not in memory were touched")
+    : Exception("the operation needs pages that are not in memory")
 {
     /// <summary>Pages to read into memory.</summary>
     public ImmutableArray<EntryPage> Pages => pages;
@@ -20,4 +20,4 @@ public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
 /// caller builds <see cref="EntryNumbers"/> from all pages and retries.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NumbersAwayException() : Exception("which entry has which number is not in memory");
+public sealed class NumbersAwayException() : Exception("the table of entry ids is not in memory");

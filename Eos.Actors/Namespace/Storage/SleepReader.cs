@@ -71,7 +71,7 @@ public sealed class SleepReader : ReceiveActor
             }
 
             _log.Warning(
-                "directory {0} can't be read in its sleep: {1}",
+                "failed to read unloaded directory {0}: {1}",
                 failed.Question.Directory,
                 failed.Cause.Message
             );
@@ -150,7 +150,7 @@ public sealed class SleepReader : ReceiveActor
             LoadSnapshotResult { Snapshot: { } found } => ((DirectoryState)found.Snapshot, found.Metadata.SequenceNr),
             LoadSnapshotResult => (DirectoryState.Unborn, 0),
             LoadSnapshotFailed failure => throw failure.Cause,
-            _ => throw new InvalidOperationException($"{id}: the snapshot store answered {answer.GetType().Name}"),
+            _ => throw new InvalidOperationException($"{id}: unexpected response {answer.GetType().Name} from the snapshot store"),
         };
     }
 

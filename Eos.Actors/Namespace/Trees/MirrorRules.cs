@@ -11,7 +11,7 @@ internal static class MirrorRules
     {
         var (original, stamp) = (c.Original, c.StampAt(facts));
         if (!TreeRules.IsMirror(c.Call.Caller))
-            return c.Refuse(Errno.NotPermitted, "only a mirror copies entries");
+            return c.Refuse(Errno.NotPermitted, "only a mirror can copy entries");
         if (c.Name.Length == 0)
         {
             var self = Apply(s.Self!, original.Properties);
@@ -33,7 +33,7 @@ internal static class MirrorRules
             _ => null,
         };
         return file is null
-            ? c.Refuse(Errno.Stale, $"'{c.Name}' is another file")
+            ? c.Refuse(Errno.Stale, $"'{c.Name}' is missing or is not a copy of the original file")
             : Decision.Accept(new FileMade(stamp, c.Name, Apply(file, original.Properties)), c.Done());
     }
 

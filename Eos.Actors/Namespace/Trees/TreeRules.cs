@@ -93,7 +93,7 @@ internal static class TreeRules
             {
                 TreeState.Following => "the tree is a mirror",
                 TreeState.Demoted => "the tree is demoted",
-                _ => "the tree is no mirror any more",
+                _ => "the tree is no longer a mirror",
             }
         )
         {

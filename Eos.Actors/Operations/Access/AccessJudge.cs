@@ -100,9 +100,9 @@ public static class AccessJudge
             return null;
         var user = q.Users.User(q.Who.Uid);
         if (Limit("threads:max") is { } max && (ulong)q.RunningAll > max)
-            return Stall(RatePause, "too many requests run at once");
+            return Stall(RatePause, "too many concurrent requests");
         if (book.ThreadsOf(user, q.Who.Uid) is { } own && (ulong)q.Running > own)
-            return Stall(RatePause, $"too many requests of {user} run at once");
+            return Stall(RatePause, $"too many concurrent requests from {user}");
         if (Banned(book, q) is { } ban)
             return ban;
         foreach (var key in new[] { "*", q.IsWrite ? "w:*" : "r:*" })
@@ -126,11 +126,11 @@ public static class AccessJudge
             if (limit is not { } allowed || rate <= allowed)
                 return null;
             if (rate > allowed * CutOff)
-                return Stall(RatePause, $"more than {allowed} {q.Command} a second");
+                return Stall(RatePause, $"more than {allowed} {q.Command} requests per second");
             var delay = TimeSpan.FromSeconds(rate / Math.Max(1, allowed) - 1);
             return new AccessVerdict.Stall(
                 delay < MaxDelay ? delay : MaxDelay,
-                $"more than {allowed} {q.Command} a second"
+                $"more than {allowed} {q.Command} requests per second"
             );
         }
     }

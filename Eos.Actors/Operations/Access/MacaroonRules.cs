@@ -70,7 +70,7 @@ internal static class MacaroonRules
             return No(Errno.NotPermitted, "the macaroon has a bad signature");
         var origin = MacaroonOrigin.Read(macaroon.Identifier);
         if (origin.Generation != generation)
-            return No(Errno.AccessDenied, $"the macaroon is of generation {origin.Generation}, not of {generation}");
+            return No(Errno.AccessDenied, $"the macaroon has generation {origin.Generation}, but this instance accepts {generation}");
 
         var scope = new Scope(Activities.All, origin.Path);
         foreach (var caveat in macaroon.Caveats)
@@ -94,15 +94,15 @@ internal static class MacaroonRules
             case ["path", var text] when EosPath.Parse(text).Path?.ToString() is { } path:
                 if (Scopes.IsWithin(path, scope.Path))
                     return (scope with { Path = path }, null);
-                return (scope, Scopes.IsWithin(scope.Path, path) ? null : Denied($"{path} is not in {scope.Path}"));
+                return (scope, Scopes.IsWithin(scope.Path, path) ? null : Denied($"{path} is outside {scope.Path}"));
             case ["before", var text] when ReadTime(text) is { } end:
                 var hasEnded = end <= now.ToDateTimeOffset();
                 return (scope, hasEnded ? new Refusal(Errno.KeyExpired, "the macaroon has expired") : null);
             default:
-                return (scope, Denied($"'{caveat}' is not understood: activity, path and before are"));
+                return (scope, Denied($"'{caveat}' is not understood; the supported caveats are activity, path and before"));
         }
 
-        static Refusal Denied(string why) => new(Errno.AccessDenied, $"a caveat of the macaroon: {why}");
+        static Refusal Denied(string why) => new(Errno.AccessDenied, $"invalid macaroon caveat: {why}");
     }
 
     /// <summary>Parses activities; any of them implies reading metadata. Returns null if a name is unknown.</summary>

@@ -56,7 +56,7 @@ public static class OwnershipCommands
                     null
                 );
             default:
-                return (null, new Refusal(Errno.NotSupported, $"{request.GetType().Name} is not known here"));
+                return (null, new Refusal(Errno.NotSupported, $"unsupported request {request.GetType().Name}"));
         }
     }
 
@@ -65,11 +65,11 @@ public static class OwnershipCommands
         var uid = x.User.Length == 0 ? null : users.Uid(x.User);
         var gid = x.Group.Length == 0 ? null : users.Gid(x.Group);
         if (x.User.Length > 0 && uid is null)
-            return (null, new Refusal(Errno.Invalid, $"no user '{x.User}'"));
+            return (null, new Refusal(Errno.Invalid, $"unknown user '{x.User}'"));
         if (x.Group.Length > 0 && gid is null)
-            return (null, new Refusal(Errno.Invalid, $"no group '{x.Group}'"));
+            return (null, new Refusal(Errno.Invalid, $"unknown group '{x.Group}'"));
         return uid is null && gid is null
-            ? (null, new Refusal(Errno.Invalid, "neither a user nor a group"))
+            ? (null, new Refusal(Errno.Invalid, "a user or a group must be specified"))
             : ((d, call, name) => new DirectoryProtocol.ChangeOwner(d, call, name, uid, gid), null);
     }
 

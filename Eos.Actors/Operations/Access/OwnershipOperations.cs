@@ -25,7 +25,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             if (WorkflowNames.Validate(key, value) is { } wrong)
                 return Refuse(wrong);
         if (Who.Proof != Proof.AccessKey && FindBucketSetting() is { } setting)
-            return Refuse(Errno.NotPermitted, $"'{setting}' is a setting of a bucket; change it by S3");
+            return Refuse(Errno.NotPermitted, $"'{setting}' is a bucket setting; change it through S3");
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;

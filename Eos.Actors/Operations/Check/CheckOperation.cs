@@ -26,8 +26,8 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
             return Refuse(
                 Errno.Invalid,
                 request.After is [.. var text, '@']
-                    ? $"'{text}' is no range of slots within {SlotRange.All}"
-                    : $"'{request.After}' is no position of a check"
+                    ? $"'{text}' is not a range of slots within {SlotRange.All}"
+                    : $"'{request.After}' is not a valid position to resume a check from"
             );
 
         var report = new TreeReport(Op, Context, Facts) { At = request.After };
@@ -93,7 +93,7 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
                 report.Fail(
                     "/",
                     Errno.BadMessage,
-                    $"filesystem {answer.Fs}: has {found} replicas, but directories say {expected}"
+                    $"filesystem {answer.Fs}: has {found} replicas, but the namespace lists {expected}"
                 );
         }
 

@@ -116,7 +116,7 @@ public sealed class CheckVisitor : ITreeVisitor
         _row(directory.Id, entry);
         var (sums, last) = _open.GetValueOrDefault(directory, (OwnSums.None, ""));
         if (NameOrder.Instance.Compare(last, entry.Name) >= 0)
-            _findings.Differs(directory, $"has '{entry.Name}' after '{last}'");
+            _findings.Differs(directory, $"has '{entry.Name}' after '{last}', which is out of order");
         _open[directory] = (sums.With(entry), entry.Name);
         if (entry is FileEntry { File.IsHardLink: true } link)
             _checks.Enqueue(_links.RunAsync(directory, link));

@@ -140,7 +140,7 @@ internal sealed class IndexCheck(
         if (await FindLoneAsync([row]) is [] || !await IsStoredAsync(row))
             return;
 
-        report.Fail("/", Errno.BadMessage, $"{row}: is a row of the index and no entry");
+        report.Fail("/", Errno.BadMessage, $"{row}: has a row in the index but no entry");
         if (!row.IsOfFile)
             await _parents.CompareNamelessAsync(NamespaceIndex.DirectoryOf(row.Key));
         await findings.ReportAsync();

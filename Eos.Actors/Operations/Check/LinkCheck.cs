@@ -23,7 +23,7 @@ internal sealed class LinkCheck(IOperationContext context, CheckFindings finding
                 return;
         }
 
-        var fault = home is null ? "leads to no file" : $"is not among the names of '{home.File.Name}'";
+        var fault = home is null ? "has no target" : $"is not among the names of '{home.File.Name}'";
         findings.Differs(directory, $"has the hard link '{link.Name}', which {fault}");
     }
 

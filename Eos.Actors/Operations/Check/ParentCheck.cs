@@ -18,7 +18,7 @@ internal sealed class ParentCheck(IOperationContext context, CheckFindings findi
             && await AskAsync(said.Parent, directory.Id) is { IsLeaving: false }
             && await ReadAsync(directory.Id) == said
         )
-            findings.Differs(directory, $"says that its parent is {said.Parent}, but is in {holder}");
+            findings.Differs(directory, $"records {said.Parent} as its parent, but is in {holder}");
     }
 
     /// <summary>Checks a directory for which the index has no entry.</summary>

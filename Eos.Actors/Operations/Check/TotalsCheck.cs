@@ -68,7 +68,7 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
     private static List<string> CompareTree(TotalsRead read)
     {
         if (Text(read.Tree) != Text(read.Summed))
-            return [$"says that its tree has {Text(read.Tree)}, but it has {Text(read.Summed)}"];
+            return [$"records {Text(read.Tree)} for its tree, but the tree has {Text(read.Summed)}"];
         return Text(read.Tree.Usage) == Text(read.Summed.Usage) ? [] : [OfUsage(read.Tree.Usage, read.Summed.Usage)];
     }
 
@@ -78,7 +78,7 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
     private static List<string> CompareOwn(DirectoryCounts said, TotalsRead read, OwnSums counted)
     {
         if (said != counted.Counts)
-            return [$"says that it has {Text(said)}, but has {Text(counted.Counts)}"];
+            return [$"records {Text(said)}, but has {Text(counted.Counts)}"];
         return Text(read.Own) == Text(counted.Usage) ? [] : [OfUsage(read.Own, counted.Usage)];
     }
 
@@ -110,7 +110,7 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
     private Task<TotalsRead?> ReadAsync(TreeNode directory) => ReadAsync(context, directory.Id, facts);
 
     private static string OfUsage(ImmutableArray<OwnerUsage> said, ImmutableArray<OwnerUsage> found) =>
-        $"says that its quota usage is {Text(said)}, but it is {Text(found)}";
+        $"records a quota usage of {Text(said)}, but the actual usage is {Text(found)}";
 
     private static string FullText(TreeTotals tree) => $"{Text(tree)} (usage {Text(tree.Usage)})";
 

@@ -304,7 +304,7 @@ public class DirectoryClient
             DirectoryProtocol.Done or DirectoryProtocol.Gone or DirectoryProtocol.Refused { Why: Errno.NoEntry } =>
                 null,
             DirectoryProtocol.Refused refused => refused.Refusal.At(path),
-            _ => new Refusal(Errno.TryAgain, $"{path}: has changed meanwhile"),
+            _ => new Refusal(Errno.TryAgain, $"{path}: was changed concurrently"),
         };
 
     /// <summary>Returns a file removal's error, ignoring busy hard link targets, which go with their links.</summary>

@@ -115,7 +115,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         if (!session.HasIndexes)
             return session.Refuse(
                 Errno.NotSupported,
-                $"{text}: this instance has no indexes, nothing is found by its number"
+                $"{text}: this instance has no indexes, so entries cannot be found by id"
             );
         return session.Refuse(Errno.NoEntry, $"{text}: {(number.File is null ? "no such directory" : Tombstone)}");
     }
@@ -128,7 +128,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         if (!MaySee(found.File))
             return session.Refuse(
                 Errno.AccessDenied,
-                $"{text}: a file that was removed is shown to its owner and to administrators"
+                $"{text}: only its owner and administrators can see a removed file"
             );
         Detached = (keeper, found);
         return null;

@@ -158,14 +158,14 @@ internal sealed class PathWalker(DirectorySession session)
             return Follow(place, name, target);
         var link = place.Path.Child(name);
         if (place.Links >= MaxLinks)
-            return session.Refuse(Errno.Stale, $"{link}: the file of this hard link is not found");
+            return session.Refuse(Errno.Stale, $"{link}: the target of this hard link was not found");
         var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
             ForgetWay(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
         session.Limits.Denials.FollowHardLink(link, file);
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
         return isElsewhere && !await MayReachAsync(file) && !await TryOpenAsync(place, name, file)
-            ? session.Refuse(Errno.AccessDenied, $"{link}: no permission in the directory of its file")
+            ? session.Refuse(Errno.AccessDenied, $"{link}: no permission in the directory that holds the target of this hard link")
             : file;
     }
 

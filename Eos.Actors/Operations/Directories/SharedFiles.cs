@@ -32,11 +32,11 @@ internal sealed class SharedFiles(DirectorySession session)
     public async Task<Refusal?> ValidateSpreadingAsync()
     {
         if (session.Facts.Format < Levels.OfSpreadLinks)
-            return new Refusal(Errno.CrossDevice, "hard links stay in one directory until `eos upgrade finish`");
+            return new Refusal(Errno.CrossDevice, "hard links across directories are not supported until `eos upgrade finish`");
         await session.ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(DirectoryId.Root));
         return session.HasIndexes
             ? null
-            : new Refusal(Errno.CrossDevice, "without indexes, hard links stay in one directory");
+            : new Refusal(Errno.CrossDevice, "hard links across directories need indexes, which this instance does not have");
     }
 
     /// <summary>Returns an entry as users see it, with a hard link resolved, or null if the name was removed.</summary>

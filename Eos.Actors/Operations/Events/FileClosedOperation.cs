@@ -24,7 +24,7 @@ internal sealed class FileClosedOperation(
     protected override async Task<IFinal> RunAsync()
     {
         if (!who.IsRoot || Opened is not { Client: { } client })
-            return Refuse(Errno.NotPermitted, "only data servers tell of closed files");
+            return Refuse(Errno.NotPermitted, "only data servers can report closed files");
         if (client.Workflow.Length == 0 && !PolicyConversions.AreOn(Facts) && Named.Role != EntryRole.HardLinkTarget)
             return new Done(Op); // Only the audit log needed this request.
 

@@ -20,9 +20,9 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
     {
         var (path, directory, file) = tape;
         if (!Caller.IsPrivileged)
-            return Refuse(Errno.NotPermitted, $"{path}: only administrators bring bytes back from tape");
+            return Refuse(Errno.NotPermitted, $"{path}: only administrators can restore data from tape");
         if (!file.IsOffline())
-            return Refuse(file.IsOnDisk() ? Errno.Exists : Errno.NoData, $"{path}: it is not on tape only");
+            return Refuse(file.IsOnDisk() ? Errno.Exists : Errno.NoData, $"{path}: is not a tape-only file");
         var ((_, found), end) = await LookAtAsync(path);
         if (end is not null)
             return end;
@@ -38,7 +38,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
         if (full is not null)
             return unlinked.IsEmpty
                 ? Refuse(full, path)
-                : new Unknown(Op, $"{path}: its earlier bytes are being deleted");
+                : new Unknown(Op, $"{path}: its previous replicas are still being deleted");
 
         var plan = new DirectoryProtocol.OpenPlan(file.Id, content.Layout, chosen, content.Size)
         {

@@ -72,7 +72,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
     protected override async Task<IFinal> RunAsync(TapeFile file)
     {
         if (request.Step > TapeStep.EvictNow)
-            return Refuse(Errno.Invalid, "no such step");
+            return Refuse(Errno.Invalid, $"unknown prepare step {request.Step}");
         var events = WorkflowEvents.For(Head, Who, null, Facts, Context);
         var name = CausedBy ?? NameOf(request.Step);
         var isWanted = events is not null && await events.HasAsync(name, file.Directory);
@@ -83,14 +83,14 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
             && file.Record.IsOffline()
             && !(isWanted && WorkflowEvents.SwitchesOf(Facts).Runs)
         )
-            return Refuse(Errno.NoMedium, $"{file.Path}: it is on tape only, and no workflow for {name} runs");
+            return Refuse(Errno.NoMedium, $"{file.Path}: is on tape only, and no workflow for {name} is active");
 
         var call = CausedBy is null ? Call : Call with { Caller = Caller.Root };
         if (await StepAsync(file, call, request.Step, request.Request, request.Fs) is not Done and var refused)
             return refused;
         var ((_, found), end) = await LookAtAsync(file.Path);
         if (end is not null || found.Entry is not FileEntry { File: var now })
-            return end ?? Refuse(Errno.NoEntry, $"{file.Path}: it was removed meanwhile");
+            return end ?? Refuse(Errno.NoEntry, $"{file.Path}: was removed during the request");
         if (
             isWanted
             && IsNews(file.Record, now)
@@ -141,9 +141,9 @@ internal sealed class CauseEventOperation(
     {
         var name = request.Event.Replace(WorkflowNames.Sync, "");
         if (!Caller.IsPrivileged)
-            return Refuse(Errno.NotPermitted, "only administrators cause events");
+            return Refuse(Errno.NotPermitted, "only administrators can trigger events");
         if (!WorkflowNames.IsName(name) || !WorkflowNames.IsName(request.Workflow))
-            return Refuse(Errno.Invalid, "events and workflows have names of letters, digits, - and _");
+            return Refuse(Errno.Invalid, "invalid event or workflow name; use only letters, digits, - and _");
         var step = name switch
         {
             WorkflowNames.Archived => TapeStep.Archived,
@@ -154,10 +154,10 @@ internal sealed class CauseEventOperation(
         var events = WorkflowEvents.For(Head, Who, request.Workflow, Facts, Context);
         if (step is null && (events is null || !await events.HasAsync(name, file.Directory)))
             return events is null
-                ? Refuse(Errno.Invalid, "workflows are off: `space config default space.wfe=on` switches them on")
+                ? Refuse(Errno.Invalid, "workflows are off; enable them with `space config default space.wfe=on`")
                 : Refuse(
                     Errno.NoData,
-                    $"{file.Path}: its directory has no {WorkflowNames.KeyOf(name, request.Workflow)}"
+                    $"{file.Path}: its directory has no attribute {WorkflowNames.KeyOf(name, request.Workflow)}"
                 );
         if (step is { } told && await StepAsync(file, Call, told, request.Detail) is not Done and var refused)
             return refused;

@@ -199,7 +199,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         }
         return made is Done
             ? null
-            : Refuse(Errno.TryAgain, $"{what.Path}: its event {what.Name} can't be queued: {(made as Refused)?.Text}");
+            : Refuse(Errno.TryAgain, $"{what.Path}: failed to queue event {what.Name}: {(made as Refused)?.Text}");
 
         Task<IFinal> MakeAsync() =>
             WithOwnIdAsync(call =>

@@ -14,7 +14,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
 {
     private const int MaxBytes = 2 << 20;
 
-    private static readonly Description Gone = new(null, Errno.NoEntry, "the directory is gone");
+    private static readonly Description Gone = new(null, Errno.NoEntry, "the directory no longer exists");
 
     public async Task<Described> DescribeAsync(OpId op, ImmutableArray<TreeName> names) =>
         new(op, await FitAsync(names, DescribeAsync), "");
@@ -105,7 +105,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
                         && (await Shared.FindAsync(directory, link.Link))?.Directory != directory,
                 }
             ),
-            _ => new(null, Errno.TryAgain, $"the file of the hard link '{entry.Name}' is not found"),
+            _ => new(null, Errno.TryAgain, $"the target of the hard link '{entry.Name}' was not found"),
         };
     }
 
@@ -142,9 +142,9 @@ internal sealed class DescribeOperation(Describe request, Identity.VirtualIdenti
     protected override async Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree)
     {
         if (directory.Id != directory.Tree || tree.IsOpen)
-            return Refuse(Errno.Invalid, $"{request.Path}: is not the top of a tree: see 'eos tree add'");
+            return Refuse(Errno.Invalid, $"{request.Path}: is not the top of a tree; see 'eos tree add'");
         if (request.Names.Length is 0 or > MaxNames)
-            return Refuse(Errno.Invalid, $"a request has 1 to {MaxNames} names");
+            return Refuse(Errno.Invalid, $"a request must have 1 to {MaxNames} names");
         var describer = new EntryDescriber(directory.Tree, Facts, Context);
         return await (
             request.IsListing ? describer.ListAsync(Op, request.Names[0]) : describer.DescribeAsync(Op, request.Names)

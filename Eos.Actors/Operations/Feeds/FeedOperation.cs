@@ -30,7 +30,7 @@ internal abstract class FeedOperation(IPathRequest request, VirtualIdentity who,
             return Refuse(Errno.AccessDenied, $"{path}: needs root, or a token from 'eos token --tree --owner root'");
         return Facts.View().Configuration.Trees.GetValueOrDefault(directory.Tree) switch
         {
-            null or { IsEnding: true } => Refuse(Errno.NotSupported, $"{path}: lies in no tree: see 'eos tree add'"),
+            null or { IsEnding: true } => Refuse(Errno.NotSupported, $"{path}: is not in a tree; see 'eos tree add'"),
             { IsReady: false } => Refuse(Errno.TryAgain, $"{path}: its tree is not ready yet"),
             var tree => await RunAsync(directory, tree),
         };

@@ -72,7 +72,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
     private Refused Stale() =>
         Refuse(
             Errno.Stale,
-            $"{request.Path}: the feed does not have all changes since that cursor: take a new one, and walk the tree"
+            $"{request.Path}: the feed does not have all changes since that cursor; get a new cursor and walk the tree"
         );
 
     private Result<ulong> ParseCursor(string feed, ulong last)
@@ -83,7 +83,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             request.Since.Split('-') is not [{ Length: 12 } of, var text]
             || !ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         )
-            return Refuse(Errno.Invalid, $"'{request.Since}' is no cursor");
+            return Refuse(Errno.Invalid, $"'{request.Since}' is not a valid cursor");
         return of == feed && number <= last ? number : Stale();
     }
 

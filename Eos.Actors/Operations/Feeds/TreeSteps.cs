@@ -93,7 +93,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     /// <summary>Creates a copy of a directory, which inherits site-local attributes from its parent.</summary>
     public async Task<DirectoryId> MakeDirectoryAsync(DirectoryId parent, TreeEntry original)
     {
-        var above = await FindAsync(parent) ?? throw new EosException(Errno.NoEntry, "its directory is gone");
+        var above = await FindAsync(parent) ?? throw new EosException(Errno.NoEntry, "the parent directory no longer exists");
         var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var inherited = AttributeRules
             .Inherited(above with { Mode = Permission.Inherit }, original.Name)
@@ -261,6 +261,6 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
         if (reply is not (DirectoryProtocol.Done or DirectoryProtocol.ChildMade))
             throw (reply as DirectoryProtocol.Refused)?.Refusal.ToException()
-                ?? new EosException(Errno.NoEntry, "its directory is gone");
+                ?? new EosException(Errno.NoEntry, "the parent directory no longer exists");
     }
 }

@@ -30,7 +30,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
             return answer;
         if (await FindPathAsync(file) is not { } moved || IsRemovedForHolders(moved))
             return null;
-        return await TryAsync(moved) ?? new Unknown(Op, $"{Named}: it is being renamed");
+        return await TryAsync(moved) ?? new Unknown(Op, $"{Named}: the file is being renamed");
 
         async Task<IFinal?> TryAsync(EosPath path)
         {

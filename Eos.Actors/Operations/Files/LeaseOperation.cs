@@ -16,7 +16,7 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
     {
         var renewal = request.Renewal;
         if (renewal.Taken.Length > MaxInMessage || renewal.GivenUp.Length > MaxInMessage)
-            return Refuse(Errno.TooBig, $"a renewal names at most {MaxInMessage} leases");
+            return Refuse(Errno.TooBig, $"a renewal can have at most {MaxInMessage} leases");
 
         var place = string.Concat(renewal.Place.EnumerateRunes().Take(LongestPlace));
 

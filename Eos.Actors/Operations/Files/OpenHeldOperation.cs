@@ -17,7 +17,7 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
     protected override async Task<IFinal> RunAsync()
     {
         if (Opened is not { HasDraft: true } || Opened.Grant.Uid != who.Uid || !IsSignedHere())
-            return Refuse(Errno.NotPermitted, "the caller has no such file open");
+            return Refuse(Errno.NotPermitted, "the caller does not have this file open");
         if (request is HandleProtocol.ReadHeld && Opened.IsWriteOnly)
             return Refuse(Errno.AccessDenied, $"{Named}: no permission to read");
         var answer = await WithFileAsync(Opened.File, OpenAsync);

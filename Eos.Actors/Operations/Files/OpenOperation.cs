@@ -76,7 +76,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         options.ChecksumType is { } type && type != choice.Checksum
             ? new Refusal(
                 Errno.Invalid,
-                $"checksum type '{type.Name()}' is not the file's, which is {choice.Checksum.Name()}"
+                $"checksum type '{type.Name()}' does not match the file's type {choice.Checksum.Name()}"
             )
         : options.Checksum.Length > 0 && choice.Checksum == ChecksumType.None
             ? new Refusal(Errno.Invalid, "the file's layout has no checksum")

@@ -65,7 +65,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             return Refuse(locked, path);
 
         if (IsPrefetch && !await MayPrefetchAsync(found, file.File))
-            return Refuse(Errno.NotSupported, $"{path}: needs an open of its own");
+            return Refuse(Errno.NotSupported, $"{path}: cannot be prefetched; open it separately");
         if (file.Name.Length > 0 && FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
             return recalled;
         if (file.File.IsOffline())
@@ -82,7 +82,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             return answer;
         if (IsPrefetch)
             return client.TellsClose
-                ? Refuse(Errno.NotSupported, $"{path}: its close is reported")
+                ? Refuse(Errno.NotSupported, $"{path}: cannot be prefetched, because its close must be reported")
                 : redirect with
                 {
                     Entry = EntryListing.ToEntry(path.Name, file.File),
@@ -211,18 +211,17 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             && Facts.IsLearning
             && file.Content.Locations.Any(fs => !excluded.Contains(fs) && !Facts.View().Filesystems.ContainsKey(fs))
         )
-            return new Unknown(Op, $"{path}: the filesystems that have it are not known yet");
+            return new Unknown(Op, $"{path}: the filesystems that store the file are not known yet");
         var missed = file.Content.Locations.Except(holders).Except(excluded);
         if (!isReadable && (JustLost.Union(Restarting).Intersect(missed).Any() || HasReturned(missed)))
-            return new Unknown(Op, $"{path}: the filesystems that have it were lost just now");
+            return new Unknown(Op, $"{path}: the filesystems that store the file have just gone offline");
         if (!isReadable)
             return new Refused(
                 Op,
                 Errno.NetworkUnreachable,
                 (
                     file.Content.Layout.IsCoded
-                        ? $"{path}: only {places.Length} of {file.Content.Layout.Needed} stripes that it takes are "
-                            + "online"
+                        ? $"{path}: only {places.Length} of {file.Content.Layout.Needed} required stripes are online"
                         : $"{path}: all replicas are offline"
                 ) + (excluded.IsEmpty ? "" : " or excluded")
             );

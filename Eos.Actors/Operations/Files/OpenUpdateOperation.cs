@@ -64,7 +64,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
         var serving = (await ArrangeAsync(file)).RemoveAll(place => readOnly.Contains(place.Fs));
         if ((isLook ? serving : await SpareDrainedAsync(real, file.Content, serving)) is not { } places)
-            return new Unknown(Op, $"{path}: a replica is being made in place of one on a drained node");
+            return new Unknown(Op, $"{path}: a replica is being created to replace one on a drained node");
         if (await ValidatePlacesAsync(path, real, file.Content, places, isLook) is { } tooFew)
             return tooFew;
         var (directory, missing) = await KnowEffectiveAsync(real.Parent);
@@ -147,7 +147,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return gone;
         // A service has changed the locations or layout since the lookup; the client's retry will use them.
         if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
-            return new Unknown(Op, $"{path}: it has changed just now");
+            return new Unknown(Op, $"{path}: the file changed while it was being opened");
         // A retry gets the open of the first attempt, which cannot commit to a replica created since.
         if (reply is DirectoryProtocol.FileOpened first && capability.Locations.Except(first.Open.Plan.Locations).Any())
             return Refuse(Errno.Busy, $"{path}: its replicas have moved while it was being opened");
@@ -171,7 +171,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     private Refusal? ValidateUpdating(FileRecord file) =>
         file.IsOffline() ? new Refusal(Errno.NoMedium, "it is on tape only; stage it first")
         : file.Content.Locations.IsEmpty
-            ? new Refusal(Errno.NoDevice, "it has no replica that could be changed: store it whole")
+            ? new Refusal(Errno.NoDevice, "it has no replica to update; upload the whole file instead")
         : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
 
     /// <summary>
@@ -212,7 +212,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (online >= least && (isLook || !missing.Except(ViewRules.Drained(Facts.View())).Any()))
             return null;
         var parts = content.Layout.IsCoded ? "stripes" : "replicas";
-        var text = $"{path}: {online} of its {content.Locations.Length} {parts} are online, it takes {least}";
+        var text = $"{path}: {online} of its {content.Locations.Length} {parts} are online; it needs {least}";
         if (Facts.IsLearning || JustLost.Any(content.Locations.Contains))
             return new Unknown(Op, text);
         if (online >= least)
@@ -232,7 +232,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return null; // The handle's first commit waits for the new copies.
         return content.Size <= SoonCopied || isRestarting
             ? new Unknown(Op, text)
-            : Refuse(Errno.Busy, $"{text}; others are being made");
+            : Refuse(Errno.Busy, $"{text}; replacements are being created");
     }
 
     /// <summary>Checks whether a retry may succeed after no copy was ordered; space is not the only cause.</summary>

@@ -40,13 +40,13 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (request.Size > Facts.Settings.MaxFileSize)
             return Refuse(
                 Errno.FileTooLarge,
-                $"{path}: {request.Size} bytes, {Facts.Settings.MaxFileSize} are allowed"
+                $"{path}: {request.Size} bytes exceed the max file size of {Facts.Settings.MaxFileSize} bytes"
             );
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? Contradiction(options)) is { } contradiction)
             return Refuse(contradiction, path);
         if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !FitsReceipt(request.OfNewKey)))
-            return Refuse(Errno.NotSupported, $"{path}: such an object is published when it is stored");
+            return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published in a separate step");
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
         if (options.IsInjection)
@@ -89,7 +89,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             (choice, chosen, refusal) = Choose(directory.Record, options);
         if (refusal is not null)
             return MayBePlacedSoon(refusal, choice)
-                ? new Unknown(Op, $"{path}: {refusal.Text} yet")
+                ? new Unknown(Op, $"{path}: cannot be placed yet: {refusal.Text}")
                 : Refuse(refusal, path);
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
@@ -272,7 +272,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     private Refusal? Contradiction(RequestOptions options) =>
         options.TargetSize is { } target && request.Size is { } size && target != size
-            ? new Refusal(Errno.Invalid, $"{target} bytes were announced by eos.targetsize, {size} come")
+            ? new Refusal(Errno.Invalid, $"eos.targetsize is {target} bytes, but the upload has {size} bytes")
             : null;
 
     /// <summary>Chooses the layout, from client, space and directory settings, and the filesystems.</summary>
@@ -293,7 +293,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if ((bad ?? ValidateChecksumType(options, choice)) is { } refusal)
             return (choice, [], refusal);
         if (!InPlace.IsEmpty)
-            return (choice, InPlace, InPlace.Any(Lost.Contains) ? new(Errno.NoSpace, "no room for the file") : null);
+            return (choice, InPlace, InPlace.Any(Lost.Contains) ? new(Errno.NoSpace, "no space for the file") : null);
         var size = Math.Max(request.Size ?? 0, choice.Booking);
         var isSmall = IsSmall(options);
         var turn = isSmall ? Facts.SmallTurns.Take(Facts.Turn, Facts.Now) : Facts.Turn;
@@ -307,7 +307,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
             return (choice, near, null);
         if (request.Opening == Opening.Join && Facts.Format < Levels.OfServerCopies)
-            return (choice, [], new(Errno.CrossDevice, "the file can't lie where its parts are"));
+            return (choice, [], new(Errno.CrossDevice, "the file cannot be placed on the filesystems that hold its parts"));
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
         var bytesAreHere = isSmall || request.Supersedes.Length > 0;
         return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: bytesAreHere), full);
@@ -339,7 +339,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return new Refused(
                 Op,
                 Errno.NetworkUnreachable,
-                $"{path}: a filesystem that was chosen is not known any more"
+                $"{path}: a chosen filesystem is no longer known"
             );
         var hasDraft = handle is { IsDirect: false };
         var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Beside.Contains(fs));

@@ -24,7 +24,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
     {
         var times = ((FileEntry)found.Entry!).File.Times;
         if (times.Modified > request.GoneSince && times.Changed > request.GoneSince)
-            return Refuse(Errno.Exists, $"{real}: others have written it since its client is gone");
+            return Refuse(Errno.Exists, $"{real}: was modified by another writer after its client disconnected");
         return await UpdateAsync(
             new HeldFile(who, real, found, Opened.Locations[0])
             {

@@ -20,7 +20,7 @@ internal sealed class GhostJob(SourceItem item, FsId fs, JobStart start) : JobOp
         return Ended(
             reply is DirectoryProtocol.Done
                 ? null
-                : new Refusal(Errno.TryAgain, "the index names a file that no directory has")
+                : new Refusal(Errno.TryAgain, "the index lists a file that is not in any directory")
         );
     }
 }

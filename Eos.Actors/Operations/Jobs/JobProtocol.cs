@@ -55,7 +55,7 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
         {
             JobResult result => result,
             Refused refused => new(answer.Op, refused.Refusal),
-            Unknown => new(answer.Op, new Refusal(Errno.TimedOut, "a filesystem or directory has not answered")),
+            Unknown => new(answer.Op, new Refusal(Errno.TimedOut, "a filesystem or directory did not respond")),
             Report { Lines: [_, var left, ..] } => new(answer.Op, new Refusal(Errno.InputOutput, left)),
             _ => new(answer.Op, null),
         };

@@ -65,7 +65,7 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         return answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? null : JobResult.Of(answer).Failure;
     }
 
-    private static Refusal BeingWritten(EosPath path) => new(Errno.Busy, $"{path}: it is being written");
+    private static Refusal BeingWritten(EosPath path) => new(Errno.Busy, $"{path}: the file is being written");
 
     /// <summary>
     /// Queries the data servers for uncommitted in-place writes, which the namespace cannot see. The writer's
@@ -82,7 +82,7 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
             if (length is null)
                 return new Refusal(
                     Errno.Busy,
-                    $"{file.Path}: filesystem {fs} does not say whether it is being written"
+                    $"{file.Path}: cannot check for active writes, because filesystem {fs} does not respond"
                 );
             if (length > 0)
                 return BeingWritten(file.Path);
@@ -154,7 +154,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
 
         var limit = quota.Book.Limits.GetValueOrDefault(QuotaSubject.Project).Volume;
         if (limit == 0)
-            return Refuse(Errno.Invalid, $"{node.Path}: watermarks need a project quota (gid 99) on its volume");
+            return Refuse(Errno.Invalid, $"{node.Path}: watermarks require a project volume quota (gid 99)");
         if (quota.Book.UsageOf(QuotaSubject.Project, quota.Usage).Physical <= marks.High * limit)
             return new JobResult(Op, null);
 

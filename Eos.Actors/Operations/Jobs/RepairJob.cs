@@ -207,7 +207,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         Context.Order([new FstProtocol.VerifyReplica(fs, capability, Whole: true) { Corrects = corrects }]);
         return new Refusal(
             Errno.TryAgain,
-            $"best effort: no replica is right; that on filesystem {fs} counts from now on"
+            $"best effort: no replica is valid; the replica on filesystem {fs} is now treated as correct"
         );
     }
 
@@ -277,7 +277,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
 
         var places = Places;
         var isDeleting = found.Entry.Unlinked.Any(fs => places.Of(fs).IsWritable);
-        return isDeleting ? new Refusal(Errno.Busy, "an earlier copy is not deleted yet") : why;
+        return isDeleting ? new Refusal(Errno.Busy, "an earlier copy has not been deleted yet") : why;
     }
 
     /// <summary>

@@ -104,7 +104,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         var last = after.Length == 0 ? default : NamespaceIndex.FileOf(after);
         var order = new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, last, "") { Limit = DiskPage };
         if (await Context.OrderAsync([order], Facts.Settings.RequestDeadline / 2) is not [{ IsDone: true } list])
-            return new Unknown(Op, $"filesystem {fs} does not list its files");
+            return new Unknown(Op, $"filesystem {fs} did not list its files");
 
         var files = list.Listed.Select(record => record.File);
         var unindexed = await IndexProbe.FindMissingAsync(Context, NamespaceIndex.Replicas, files, file =>

@@ -70,7 +70,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
 
         // This order has no reply. The job succeeds when a retry no longer finds the copy.
         Context.Order([new FstProtocol.DropReplicas(fs, record.Directory, [Item.File])]);
-        return Concluded(Finding.OrphanTag, new Refusal(Errno.TryAgain, $"filesystem {fs} is deleting it"));
+        return Concluded(Finding.OrphanTag, new Refusal(Errno.TryAgain, $"filesystem {fs} is deleting the orphaned copy"));
     }
 
     private async Task<Refusal?> RepairAsync(FoundFile found, ReplicaRecord record)
@@ -78,7 +78,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
         var content = found.Record.Content;
         var isSame = record.Open == found.Record.Open;
         if (!isSame && record.Generation > content.Generation)
-            return new Refusal(Errno.Exists, $"filesystem {fs} has newer bytes than the namespace: see 'ns salvage'");
+            return new Refusal(Errno.Exists, $"filesystem {fs} has newer data than the namespace: see 'ns salvage'");
 
         var health = Places.Judge(content);
         if (isSame && content.Locations.Length < content.Layout.Stripes)
@@ -93,7 +93,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
 
     private async Task<Refusal?> WhyNotWholeAsync(FoundFile found, FileHealth health)
     {
-        var lacking = new Refusal(Errno.InputOutput, $"the copy on filesystem {fs} stays: the file lacks good copies");
+        var lacking = new Refusal(Errno.InputOutput, $"the copy on filesystem {fs} is kept: the file lacks good copies");
         if (health.State != FileState.Healthy)
             return lacking;
 

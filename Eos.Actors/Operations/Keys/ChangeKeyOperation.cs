@@ -60,7 +60,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         )
             return null;
         if (Change.Expects is { } expected && expected != home.File.File.Open)
-            return Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
+            return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
 
         var (isUnshared, failed) =
             MakesHistory && await KnowEffectiveAsync(Folder) is ({ } folder, null)
@@ -129,7 +129,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         if (end is not null)
             return end;
         if (Facts.Format < Levels.OfServerCopies || VersionRules.Wanted(folder.Record.Attributes) > 0)
-            return Refuse(Errno.NotSupported, $"a copy of '{Name}' onto itself is a new file");
+            return Refuse(Errno.NotSupported, $"copying '{Name}' onto itself requires a new file");
 
         var answer = await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
         return
@@ -197,7 +197,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var answer = await AlterAsync(marker, null);
         for (var left = MaxTries; answer is null; left--)
         {
-            if ((left == 0 ? Refuse(Errno.TryAgain, $"{Folder}: is gone") : await MakeFoldersAsync()) is { } end)
+            if ((left == 0 ? Refuse(Errno.TryAgain, $"{Folder}: the directory keeps being removed concurrently") : await MakeFoldersAsync()) is { } end)
                 return end;
             answer = await AlterAsync(marker, null);
         }
@@ -228,7 +228,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     private async Task<IFinal?> RemoveFileAsync(FileEntry entry)
     {
         if (Change.Expects is { } expected && expected != entry.File.Open)
-            return Refuse(Errno.Stale, $"'{Name}' has changed meanwhile");
+            return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
         var removal = new RemoveFile(request.Head, $"{Folder.Child(entry.Name)}") { Only = entry.File.Id };
         return await new RemoveFileOperation(removal, Who, Facts).RunAsync(Context) switch
         {

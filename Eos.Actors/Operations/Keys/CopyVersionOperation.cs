@@ -66,7 +66,7 @@ internal sealed class CopyVersionOperation : ReplicaOperation
             ? named
             : Facts.Settings.Usual.Space;
         if (await Quota.AskVolumeLeftAsync(_directory, space, file.Owner) < Usage.Measure(file).Physical)
-            return Refuse(Errno.QuotaExceeded, $"{path}: no quota to keep its S3 version");
+            return Refuse(Errno.QuotaExceeded, $"{path}: not enough quota to keep its S3 version");
 
         // The staged name is fixed, so a retry replaces the copy left by a failed attempt.
         var staged = _directory.Path.Child($"{ObjectNames.Unpublished}{file.Id}");

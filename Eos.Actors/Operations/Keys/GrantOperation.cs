@@ -57,7 +57,7 @@ internal sealed class GrantOperation(
             Redirect opened => opened.File != file?.Id,
             _ => false,
         };
-        return isOther ? Refuse(Errno.Stale, $"'{query.At.Key}' has changed meanwhile") : answer;
+        return isOther ? Refuse(Errno.Stale, $"'{query.At.Key}' was changed concurrently") : answer;
     }
 
     /// <summary>Returns the identity under which an object request runs, or null if the policy denies it.</summary>

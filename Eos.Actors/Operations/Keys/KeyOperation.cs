@@ -28,9 +28,9 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     {
         var at = request.At;
         if (Encoding.UTF8.GetByteCount(at.Key) > ObjectNames.MaxKey)
-            return Refuse(Errno.NameTooLong, $"a key has at most {ObjectNames.MaxKey} bytes");
+            return Refuse(Errno.NameTooLong, $"a key may be at most {ObjectNames.MaxKey} bytes long");
         if (at.Key.Contains('\0') || !at.Upload.All(char.IsAsciiLetterOrDigit))
-            return Refuse(Errno.Invalid, "a key has no NUL, and the id of an upload only letters and digits");
+            return Refuse(Errno.Invalid, "a key must not contain NUL, and an upload id must contain only letters and digits");
         var (path, refused) = await ParseAsync(at.Bucket);
         if (refused is not null)
             return refused;
@@ -44,7 +44,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         if (end is not null)
             return end;
         if (bucket.Directory != at.BucketId)
-            return Refuse(Errno.Stale, $"{path}: is another directory by now");
+            return Refuse(Errno.Stale, $"{path}: the path now refers to a different directory");
         Bucket = bucket.Path;
         Folder =
             at.Upload.Length > 0
@@ -106,7 +106,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
             if (depth == Bucket.Names.Length)
                 return steps == 0 ? null : Refuse(Errno.NoEntry, $"{Bucket}: no such directory");
             if (steps == max)
-                return Refuse(Errno.TryAgain, $"{Folder}: is removed again and again");
+                return Refuse(Errno.TryAgain, $"{Folder}: the directory keeps being removed concurrently");
             var (hasParent, end) = await MakeFolderAsync(Folder.Above(depth));
             if (end is not null)
                 return end;
@@ -129,7 +129,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         }
 
         if (found.Entry is FileEntry file && (file.File.IsLink || !ObjectNames.IsPlain(path.Name)))
-            return Refuse(Errno.Exists, $"{path}: is in the way");
+            return Refuse(Errno.Exists, $"{path}: a file exists where a directory is needed");
         if (
             (
                 Limits.ChangeDirectory(path)
@@ -188,7 +188,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
             )
                 return closed;
             if (await FileOfAsync(found.Directory, entry.File) is not { } file)
-                return new Unknown(Op, $"{path}: has changed meanwhile");
+                return new Unknown(Op, $"{path}: changed concurrently");
             entry = entry with { File = file };
         }
 
@@ -229,5 +229,5 @@ internal sealed class CheckOwnerOperation(CheckOwner request, VirtualIdentity wh
         await AskAsync(Lookup(request.At.BucketId, "")) is DirectoryProtocol.Found found
         && KeyRules.Owns(Caller, found.Self.Owner)
             ? new Done(Op)
-            : Refuse(Errno.AccessDenied, "only its owner may do this with a bucket");
+            : Refuse(Errno.AccessDenied, "only the bucket's owner may perform this operation");
 }

@@ -71,7 +71,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                     Entry: not null
                 }
             )
-                return Refuse(Errno.Invalid, $"{path}: a file with versions is exchanged within its directory only");
+                return Refuse(Errno.Invalid, $"{path}: a file with versions can only be exchanged within its directory");
             if (
                 found.Entry is FileEntry { File.IsHardLink: true }
                 && await Shared.ValidateSpreadingAsync() is { } error

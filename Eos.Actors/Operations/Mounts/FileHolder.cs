@@ -95,7 +95,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         };
     }
 
-    private static Unknown Waiting(OpId op) => new(op, "another mount is storing its changes of the file");
+    private static Unknown Waiting(OpId op) => new(op, "another mount is flushing its changes to the file");
 
     private static OpenStateProtocol.Hold CommandFor(
         OpId op,

@@ -26,12 +26,12 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
         if (Facts.Format < Levels.OfOpenState || !IsValid(request))
-            return Refuse(Errno.NotSupported, $"{found.Path}: it cannot be held in this way");
+            return Refuse(Errno.NotSupported, $"{found.Path}: this way of holding a file open is not supported");
         if (
             found is not FoundFile { Record.IsLink: false, Above: { } directory } file
             || file.Record.Inode != request.Inode
         )
-            return Refuse(Errno.Stale, $"{found.Path}: is another file by now");
+            return Refuse(Errno.Stale, $"{found.Path}: the path now refers to a different file");
         if (request.Needs != Rights.None && Judge(found, request.Needs) is { } denied)
             return denied;
 

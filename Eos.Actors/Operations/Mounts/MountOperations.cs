@@ -17,7 +17,7 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         if (refused is not null)
             return refused;
         if (EntryNumber.IsOne(request.Path) && IsRemovedForHolders(path))
-            return Refuse(Errno.NoEntry, $"{request.Path}: it was removed or replaced");
+            return Refuse(Errno.NoEntry, $"{request.Path}: the entry was removed or replaced");
 
         var (found, end) = await FindAsync(path);
         if (found is FoundFile { Record.IsHardLink: true } link)
@@ -173,12 +173,12 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         )
             return Refuse(limit);
         if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
-            return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads have one name");
+            return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads cannot have hard links");
         if (
             (RulesOf(directory) ?? (await KnowAsync(file.Path.Parent) is ({ } source, null) ? RulesOf(source) : null))
             is not null
         )
-            return Refuse(Errno.NotPermitted, $"{to}: a file in a bucket with versions has one name");
+            return Refuse(Errno.NotPermitted, $"{to}: a file in a versioned bucket cannot have hard links");
 
         var space = SpaceAttributes.SpaceOf(directory.Record.Attributes) is { Length: > 0 } named
             ? named
@@ -204,7 +204,7 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         if (reply is DirectoryProtocol.Gone)
             ForgetWay(directory.Path, directory.Path.Names.Length);
         return reply is DirectoryProtocol.Gone or DirectoryProtocol.LinkWanted
-            ? Refuse(Errno.Stale, $"{to}: a directory has changed meanwhile")
+            ? Refuse(Errno.Stale, $"{to}: a directory was changed concurrently")
             : OutcomeOf(reply, to);
 
         async Task<FileId> NextAsync() => new(await Context.NextNumberAsync(IdProtocol.Counter.File));
@@ -222,7 +222,7 @@ internal sealed class HoldLocksOperation(HoldLocks request, VirtualIdentity who,
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
         if (found is not FoundFile file || file.Record.Inode != request.Inode)
-            return Refuse(Errno.Stale, $"{found.Path}: is another file by now");
+            return Refuse(Errno.Stale, $"{found.Path}: the path now refers to a different file");
 
         var command = new PosixProtocol.SetLocks(file.Parent, Call, file.Entry.Name, file.Record.Id, request.Claim);
         return OutcomeOf(await AskAsync(command), found.Path);

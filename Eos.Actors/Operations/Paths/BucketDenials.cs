@@ -11,7 +11,7 @@ namespace Eos.Operations;
 /// </summary>
 internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
 {
-    public const string Text = "the policy of the bucket denies this";
+    public const string Text = "the bucket policy denies this request";
 
     private Dictionary<string, (EosPath Path, BucketPolicy Policy)>? _buckets;
 

@@ -81,7 +81,7 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
         if (isDirectory && who.Proof == Proof.Issuer && !scopes.At($"{from}").HasFlag(Activities.Delete))
             return new Refusal(Errno.AccessDenied, $"{from}: renaming a directory needs the scope storage.modify");
         return scopes.GainsByMove($"{from}", $"{to}")
-            ? new Refusal(Errno.AccessDenied, $"{to}: the token allows more there than at {from}")
+            ? new Refusal(Errno.AccessDenied, $"{to}: the token allows more at this path than at {from}")
             : null;
     }
 
@@ -90,10 +90,10 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
     private Refusal? Check(EosPath path, Func<TokenScope, string, bool> isCovered, bool isFile = false)
     {
         if (who.Uid == VirtualIdentity.NobodyId && path.Names.Length >= publicAccessLevel)
-            return No($"the public sees {publicAccessLevel - 1} levels only");
+            return No($"public access is limited to {publicAccessLevel - 1} directory levels");
         if ((isFile ? who.Scopes?.ForFile($"{path}") : who.Scopes) is { } scopes)
-            return scopes.Allow($"{path}") ? null : No("the token does not allow that here");
-        return _scope is null || isCovered(_scope, path.ToString()) ? null : No("the token is for other paths");
+            return scopes.Allow($"{path}") ? null : No("the token does not allow this operation on this path");
+        return _scope is null || isCovered(_scope, path.ToString()) ? null : No("the token is not valid for this path");
 
         Refusal No(string why) => new(Errno.AccessDenied, $"{path}: {why}");
     }

@@ -27,7 +27,7 @@ internal static class ReservedNames
     /// <summary>Rejects directories among upload parts, as they would keep their exemptions if renamed.</summary>
     public static Refusal? CheckMakeDirectory(EosPath path) =>
         path.Role == EntryRole.UploadPart
-            ? new Refusal(Errno.NotPermitted, $"{path}: an upload has only files")
+            ? new Refusal(Errno.NotPermitted, $"{path}: an upload can contain only files")
             : CheckCreate(path);
 
     public static bool MustExist(EosPath path) => EntryRoles.OfName(path.Name) == EntryRole.HardLinkTarget;

@@ -69,7 +69,7 @@ public static class RecycleBin
             return (false, null);
         return place.TrimEnd('/') == root.ToString()
             ? (true, null)
-            : (false, new Refusal(Errno.NoDevice, $"{Key} is '{place}', the recycle bin is {root}"));
+            : (false, new Refusal(Errno.NoDevice, $"{Key} is '{place}', but the recycle bin is {root}"));
     }
 
     /// <summary>Returns the name of the project or user bin for an owner's entries in a directory.</summary>

@@ -59,7 +59,7 @@ internal class RecycleKeeper(OperationFacts facts, IOperationContext context)
                 (folder, end) = await LookAsync(path);
             }
             if (folder is null)
-                return new(end ?? new Unknown(Op, "the recycle bin does not answer"));
+                return new(end ?? new Unknown(Op, "the recycle bin does not respond"));
             if (folder.Counts.Files + folder.Counts.Directories < RecycleBin.FolderSize)
                 return folder.Directory;
         }

@@ -66,7 +66,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
             && await FindAsync(real) is (FoundDirectory { Counts: var counts }, null)
             && counts != default
             && (await KnowAsync(real)).Value?.Bucket is not null
-            ? new Refusal(Errno.NotEmpty, $"{real}: its S3 versions would keep the directory")
+            ? new Refusal(Errno.NotEmpty, $"{real}: the directory cannot be removed because its S3 versions are kept")
             : null;
     }
 
@@ -145,7 +145,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         if (end is Refused refused)
             return Refuse(Errno.NoDevice, $"{path}: {refused.Text}");
         if (end is not null)
-            return new(new Unknown(Op, "the recycle bin does not answer"));
+            return new(new Unknown(Op, "the recycle bin does not respond"));
         return folder;
     }
 

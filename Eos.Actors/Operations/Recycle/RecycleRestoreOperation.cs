@@ -48,7 +48,7 @@ public sealed class RecycleRestoreOperation(
     {
         var place = await FindPlaceAsync(wanted);
         if (!HasIndexes)
-            return Refuse(Errno.NotSupported, "this instance has no indexes, nothing is found by its number");
+            return Refuse(Errno.NotSupported, "this instance has no indexes, so entries cannot be found by id");
         var isInBin =
             place is not null && RecycleBin.IsInside(place, Bin) && place.Names.Length == Bin.Names.Length + 6;
         if (place is not null && !isInBin && wanted == key && await IsRestoredAsync(place))
@@ -252,7 +252,7 @@ public sealed class RecycleRestoreOperation(
             if (project is not null && AccessRules.May(Caller, project.Self, Intent.Read))
                 return null;
         }
-        return Refuse(Errno.NotPermitted, $"{wanted}: to restore it is not permitted");
+        return Refuse(Errno.NotPermitted, $"{wanted}: not permitted to restore this entry");
     }
 
     /// <summary>Returns the directory into which the entry is restored.</summary>
@@ -281,7 +281,7 @@ public sealed class RecycleRestoreOperation(
         if (reply is not DirectoryProtocol.Found { Entry: { } taken })
             return null;
         if (!renames)
-            return Refuse(Errno.Exists, $"{path}: is there; -f renames it");
+            return Refuse(Errno.Exists, $"{path}: already exists; use -f to rename the existing entry");
         var number = taken is ChildEntry child ? child.Id.Value : ((FileEntry)taken).File.Id.Value;
         var aside = $"{path.Name}.{number:x16}";
         var renamed = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Rename(

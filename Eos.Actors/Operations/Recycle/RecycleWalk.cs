@@ -108,7 +108,7 @@ internal abstract class RecycleWalk(
                 tree?.Tree.Bytes ?? 0,
                 c.Seed.Times.Changed.Seconds
             ),
-            _ => throw new InvalidOperationException($"{entry.GetType().Name} can't be in the bin"),
+            _ => throw new InvalidOperationException($"unhandled entry type {entry.GetType().Name} in the recycle bin"),
         };
         var trace = attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}");
         var path = attributes.GetValueOrDefault(RecycleNames.PathKey) ?? name.Path ?? entry.Name;

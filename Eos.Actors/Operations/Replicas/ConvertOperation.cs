@@ -64,15 +64,15 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         if (layout == content.Layout)
             return new Refusal(Errno.Exists, $"the file has layout {layout} already");
         if (layout.Checksum != content.Layout.Checksum)
-            return new Refusal(Errno.Invalid, "the type of the checksum stays what it is");
+            return new Refusal(Errno.Invalid, "a conversion cannot change the checksum type");
         if (CodedLayout.Against(layout) is { } bad)
             return bad;
         if (!layout.IsCoded && layout.Stripes > LayoutPolicy.MaxStripes)
-            return new Refusal(Errno.Invalid, $"{layout.Stripes} replicas: 1 to {LayoutPolicy.MaxStripes}");
+            return new Refusal(Errno.Invalid, $"the number of replicas must be 1 to {LayoutPolicy.MaxStripes}, but is {layout.Stripes}");
         return serving.Length < content.Layout.Needed || serving.IsEmpty
             ? new Refusal(
                 Errno.NetworkUnreachable,
-                $"{serving.Length} of its places are online, it takes {content.Layout.Needed} to read it"
+                $"{serving.Length} of the file's locations are online, but {content.Layout.Needed} are needed to read it"
             )
             : null;
     }

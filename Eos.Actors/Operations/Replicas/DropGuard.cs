@@ -45,9 +45,9 @@ internal sealed class DropGuard(IOperationContext context, OpId request)
         var bad = drop.Candidates.RemoveRange(verified.Good);
         context.Order([.. bad.Select(fs => new FstProtocol.VerifyReplica(fs, drop.Capability, Whole: true))]);
         var kind = drop.File.Content.Layout.IsCoded ? "stripes" : "replicas";
-        var text = $"nothing is dropped: {verified.Good.Length} good {kind} would stay online, {needed} needed";
+        var text = $"nothing was dropped: {verified.Good.Length} good {kind} would stay online, {needed} needed";
         return bad.IsEmpty
             ? new Refusal(Errno.Busy, text)
-            : new Refusal(Errno.InputOutput, $"{text}; a repair is ordered on filesystem {string.Join(", ", bad)}");
+            : new Refusal(Errno.InputOutput, $"{text}; a repair was requested on filesystem {string.Join(", ", bad)}");
     }
 }

@@ -35,7 +35,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         if (refused is not null)
             return new(refused);
         if (!Who.IsRoot)
-            return Refuse(Errno.NotPermitted, $"{path}: only root arranges replicas");
+            return Refuse(Errno.NotPermitted, $"{path}: only root may manage replicas");
         var (found, end) = await FindAsync(path);
         if (end is not null)
             return new(end);
@@ -143,13 +143,13 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             .FirstOrDefault(c => c.Fs == target);
         return !file.Content.Locations.Contains(source)
                 ? new Refusal(Errno.NoEntry, $"no replica on filesystem {source}")
-            : file.Content.Locations.Contains(target) ? new Refusal(Errno.Exists, $"filesystem {target} has a replica")
+            : file.Content.Locations.Contains(target) ? new Refusal(Errno.Exists, $"filesystem {target} has a replica already")
             : !Serving(file).Contains(source)
-                ? new Refusal(Errno.NetworkUnreachable, $"filesystem {source} does not serve")
+                ? new Refusal(Errno.NetworkUnreachable, $"filesystem {source} is not available for reading")
             : there is null ? new Refusal(Errno.NoEntry, $"there is no filesystem {target}")
-            : !there.Writable ? new Refusal(Errno.ReadOnly, $"filesystem {target} takes nothing now")
+            : !there.Writable ? new Refusal(Errno.ReadOnly, $"filesystem {target} is not writable")
             : there.Usable == 0
-                ? new Refusal(Errno.NoSpace, $"filesystem {target} has no room for {file.Content.Size} bytes")
+                ? new Refusal(Errno.NoSpace, $"filesystem {target} has no free space for {file.Content.Size} bytes")
             : null;
     }
 

@@ -122,7 +122,7 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
             );
 
         if (request.Corrects != 0 && found.Record.Content.Layout.IsCoded)
-            return Refuse(Errno.NotSupported, $"{path}: no single stripe can say what the file is");
+            return Refuse(Errno.NotSupported, $"{path}: the size and checksum cannot be corrected from a single stripe");
         if (request.Corrects != 0)
             asked = [asked[0]]; // Several replicas could disagree.
         var text = Capability(path, found.Parent, found.Record, serving);
@@ -167,9 +167,9 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
         string? WhyUnfinished(OrderResult result) =>
             result switch
             {
-                { IsPending: true } => "no result in time; what the filesystem has begun goes on",
+                { IsPending: true } => "timed out waiting for the result; the filesystem continues the work it has started",
                 { IsDone: false } => result.Text,
-                { IsGood: false } when job is null => "the copy is bad; the filesystem tries to repair it",
+                { IsGood: false } when job is null => "the copy is bad; the filesystem is trying to repair it",
                 _ => null,
             };
     }
@@ -201,7 +201,7 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
             return Refuse(refusal, path);
         var isStripe = found.Record.Content.Layout.IsCoded;
         if (isStripe && !request.Moves)
-            return Refuse(Errno.NotSupported, $"{path}: each stripe is stored once; it can be moved");
+            return Refuse(Errno.NotSupported, $"{path}: a stripe can be moved, but not replicated");
         var text = Capability(path, found.Parent, found.Record, SourcesOf(found.Record, source, request.Moves));
         var order = new ReplicaOrder(target, Op, OrderKind.Copy, found.Record.Id, text)
         {
@@ -260,12 +260,11 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
                 now,
                 new Refusal(
                     Errno.NotSupported,
-                    $"from {now.TypeName} to {(request.Type ?? now).TypeName}: only the number of replicas can be "
-                        + "changed"
+                    $"cannot change the layout from {now.TypeName} to {(request.Type ?? now).TypeName}: only the number of replicas can be changed"
                 )
             );
         if (stripes is < 1 or > LayoutPolicy.MaxStripes)
-            return (now, new Refusal(Errno.Invalid, $"{stripes} stripes: 1 to {LayoutPolicy.MaxStripes}"));
+            return (now, new Refusal(Errno.Invalid, $"the number of stripes must be 1 to {LayoutPolicy.MaxStripes}, but is {stripes}"));
         if (stripes > 1)
             type = LayoutType.Replica; // A plain layout has only one copy.
         return (

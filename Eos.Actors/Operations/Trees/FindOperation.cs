@@ -45,7 +45,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         return visitor.HasEnough
             ? Refuse(
                 Errno.TooBig,
-                $"{path}: more than may be found at once: {limits.Files} files, {limits.Directories} directories"
+                $"{path}: too many results; the limits are {limits.Files} files, {limits.Directories} directories"
             )
             : report.Done;
     }

@@ -42,7 +42,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (refused is not null)
             return refused;
         if (path.Names.Length < 3)
-            return Refuse(Errno.NotPermitted, $"{path}: too close to the root to be removed with all below");
+            return Refuse(Errno.NotPermitted, $"{path}: too close to the root to be removed recursively");
         _report = new TreeReport(Op, Context, Facts);
         var ((real, found), end) = await LookAtAsync(path, Op);
         if (end is not null)
@@ -138,7 +138,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task<IFinal?> RecycleAsync(EosPath path, DirectoryProtocol.Found parent, ChildEntry child)
     {
         if (request.IsForced)
-            return Who.IsRoot ? null : Refuse(Errno.NotPermitted, $"{path}: only root passes by the recycle bin");
+            return Who.IsRoot ? null : Refuse(Errno.NotPermitted, $"{path}: only root may bypass the recycle bin");
         if (!Policy.Enabled || RecycleBin.IsInside(path, Bin))
             return null;
         Learn(parent.Directory, child);
@@ -306,7 +306,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         {
             null => null,
             Refused refused => refused.Refusal,
-            _ => new Refusal(Errno.TryAgain, $"{directory.Path}: the recycle bin does not answer"),
+            _ => new Refusal(Errno.TryAgain, $"{directory.Path}: the recycle bin does not respond"),
         };
     }
 
@@ -376,7 +376,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (left is null)
             _report.Directories++;
         else if (left.Why == Errno.NotEmpty && KeepsHistory(directory))
-            Fail(directory, left with { Text = $"{left.Text}; S3 versions stay until they are removed by their ids" });
+            Fail(directory, left with { Text = $"{left.Text}; S3 versions remain until they are removed by their ids" });
         else if (left.Why != Errno.NoEntry)
             Fail(directory, left);
         if (directory.Parent is { } parent)

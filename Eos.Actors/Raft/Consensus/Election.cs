@@ -148,7 +148,7 @@ public static class Election
         {
             return Step.Create(
                 Rearm(s with { Role = RoleKind.Follower, Votes = [] }, now),
-                new Note($"{from} vetoes this member as a leader: it would lose committed entries")
+                new Note($"{from} vetoed this member as leader, because committed entries would be lost")
             );
         }
         if (!s.Membership.Voters.Contains(from))

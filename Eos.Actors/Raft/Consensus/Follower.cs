@@ -38,7 +38,7 @@ public static class Follower
             cut = fresh[0].First;
             if (cut <= s.Committed)
                 throw new InvalidOperationException(
-                    $"{from} would replace committed entries from {cut} on; committed is {s.Committed}"
+                    $"{from} would overwrite committed entries starting at {cut}; the commit index is {s.Committed}"
                 );
             next = Truncate(next, cut.Value);
         }

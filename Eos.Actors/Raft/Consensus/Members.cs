@@ -51,7 +51,7 @@ public static class Members
                 if (member == s.Self)
                     return No(OnLeader);
                 if (now.Voters.Count == 1)
-                    return No("the last full node can not be demoted");
+                    return No("the last full node cannot be demoted");
                 if (!LeavesQuorum(s, member, ask.Now))
                     return No(NoQuorum);
                 return Append(
@@ -69,7 +69,7 @@ public static class Members
                 if (member == s.Self)
                     return No(OnLeader);
                 if (now.Voters.Contains(member) && now.Voters.Count == 1)
-                    return No("the last full node can not be removed");
+                    return No("the last full node cannot be removed");
                 if (now.Voters.Contains(member) && !LeavesQuorum(s, member, ask.Now))
                     return No(NoQuorum);
                 return Append(

@@ -78,20 +78,18 @@ public static class RaftStart
             );
         if (state.Index < view.Base.Index)
             throw Refused(
-                $"the state ends at entry {state.Index}, but the log begins after {view.Base.Index}: the state has "
-                    + "lost what was applied"
+                $"the state ends at entry {state.Index}, but the log begins after {view.Base.Index}: the state has lost applied entries"
             );
         if (state.Index <= view.Last.Index && !view.Has(state))
             throw Refused(
-                $"entry {state.Index} of the state is of term {state.Term}, that of the log is of term "
-                    + $"{view.TermAt(state.Index)}: the two are not of one member"
+                $"entry {state.Index} has term {state.Term} in the state, but term {view.TermAt(state.Index)} in the log: the files belong to different members"
             );
 
         RaftLogRefused Refused(string what) =>
             new(
                 $"the Raft log {Path.Combine(folder, "log.db")} and the state {Path.Combine(folder, "state.db")}",
-                $"do not fit together: {what}",
-                $". Bring the right files back if you have them{RaftLogRefused.DamageCure}"
+                $"do not match: {what}",
+                $". Restore the correct files if you have them{RaftLogRefused.DamageCure}"
             )
             {
                 IsDamage = true,

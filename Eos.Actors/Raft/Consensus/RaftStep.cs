@@ -33,7 +33,7 @@ public static class RaftStep
             AttemptCoup m => Succession.OnCoup(s, m),
             SnapshotInstalled m => Snapshots.OnInstalled(s, m),
             LogRead m => Replication.OnLogRead(s, m),
-            _ => throw new InvalidOperationException($"no rule for {input.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled input {input.GetType().Name}"),
         };
 
     private static Step OnMessage(RaftState s, Received r) =>
@@ -52,6 +52,6 @@ public static class RaftStep
             SnapshotProgress m => Election.Adopt(s, m.Term, r.Now).Then(x => Snapshots.OnProgress(x, r.From, m, r.Now)),
             StandNow m => Election.OnStandNow(s, r.From, m, r.Now),
             AskTransfer m => Succession.OnAskTransfer(s, r.From, m, r.Now),
-            _ => throw new InvalidOperationException($"no rule for {r.Message.GetType().Name}"),
+            _ => throw new InvalidOperationException($"unhandled message {r.Message.GetType().Name}"),
         };
 }

@@ -38,7 +38,7 @@ public static class Replication
         if (s.Lead is not { } lead)
             return Step.Create(s, new NotTaken(p.Tag, s.Leader, "not leading"));
         if (lead.Successor is { } successor)
-            return Step.Create(s, new NotTaken(p.Tag, successor.To, "leadership is being handed over"));
+            return Step.Create(s, new NotTaken(p.Tag, successor.To, "a leadership transfer is in progress"));
         var first = s.Log.Last.Index.Next;
         var step = AppendOwn(s, p.Count, BatchKind.Commands, p.Payload, null, p.Now);
         return step with { Effects = step.Effects.Insert(0, new Accepted(p.Tag, first, step.State.Log.Last.Index)) };
@@ -73,7 +73,7 @@ public static class Replication
             s = s with { LogTimeBase = (s.LogTime(now), now) };
         var lead = s.Lead!;
         if (s.DiskBroken)
-            return Election.StepDown(s, now).And(new Note("the log's disk fails: stepping down"));
+            return Election.StepDown(s, now).And(new Note("the log's disk is failing: stepping down"));
         var contact = Lease.QuorumContact(s, now);
         if (now - (contact > lead.Since ? contact : lead.Since) > s.Settings.ElectionMax)
             return Election.StepDown(s, now).And(new Note("no contact with a quorum: stepping down"));

@@ -135,8 +135,7 @@ public static class Snapshots
             return Answer(s);
         if (position.Index <= s.Committed && !s.Log.Has(position))
             throw new InvalidOperationException(
-                $"{installed.From} has sent a snapshot of entry {position.Index} of term {position.Term}; another "
-                    + "one is committed there"
+                $"{installed.From} sent a snapshot at entry {position.Index} of term {position.Term}, but a different entry is committed at that index"
             );
         var log = s.Log.StartAfter(position);
         var memberships = s

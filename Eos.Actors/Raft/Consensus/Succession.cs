@@ -31,7 +31,7 @@ public static class Succession
             .Where(m => lead.Peers[m].Mode != ProgressMode.Snapshot)
             .ToList();
         return heirs.Count == 0
-            ? Step.Create(s, new NotTaken(ask.Tag, s.Self, "no other full node can lead now"))
+            ? Step.Create(s, new NotTaken(ask.Tag, s.Self, "no other full node can take over as leader now"))
             : OnTransfer(
                 s,
                 new Transfer(
@@ -54,7 +54,7 @@ public static class Succession
         if (!s.IsVoter)
             return No("this member is not a full node");
         if (s.DiskBroken)
-            return No("this member's disk fails");
+            return No("this member's disk is failing");
         if (s.NeedsSnapshot)
             return No("this member is rebuilding its state");
         return s.Leader is { } leader

@@ -38,14 +38,14 @@ public static class EntryFrames
         for (var shift = 0; ; shift += 7)
         {
             if (at == span.Length || shift > 28)
-                throw new InvalidDataException("an entry's length is cut off or too long");
+                throw new InvalidDataException("the length prefix of a log entry is truncated or too long");
             var x = span[at++];
             length |= (uint)(x & 0x7f) << shift;
             if (x < 0x80)
                 break;
         }
         if (length > (uint)(span.Length - at))
-            throw new InvalidDataException("an entry is longer than its batch");
+            throw new InvalidDataException("a log entry extends past the end of its batch");
         entry = payload.Slice(at, (int)length);
         payload = payload[(at + (int)length)..];
         return true;

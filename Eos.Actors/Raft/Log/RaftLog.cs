@@ -354,7 +354,7 @@ public sealed class RaftLog : IDisposable
             if (!isAsBefore && _doubt?.With.Agrees(rows.Now) != true)
                 throw RaftLogRefused.Damaged(
                     _file,
-                    $"it ended at {_rows.Now.Last} and ends at {rows.Now.Last} after it was opened anew"
+                    $"it ended at {_rows.Now.Last}, but ends at {rows.Now.Last} after being reopened"
                 );
             _db = db;
             _rows = rows;

@@ -34,9 +34,7 @@ public sealed record RaftLogSlice(LogPosition Previous, ImmutableArray<LogBatch>
 public sealed class RaftLogRefused : Exception
 {
     internal const string DamageCure =
-        ". A member that has forgotten must not vote. While a majority of the members runs, the node has it removed "
-        + "(raft-remove-member) and added again (raft-add-observer) by itself. Otherwise restore from this folder or "
-        + "from a backup: eos restore FROM --data FOLDER --cluster NEW-ID (see the runbook)";
+        ". A member that has lost data must not vote. While a majority of the members is running, the node is removed (raft-remove-member) and added again (raft-add-observer) automatically. Otherwise restore from this folder or from a backup: eos restore FROM --data FOLDER --cluster NEW-ID (see the runbook)";
 
     internal RaftLogRefused(string subject, string what, string cure, Exception? cause = null)
         : base($"{subject} {what}{cure}", cause) => What = what;
@@ -54,18 +52,18 @@ public sealed class RaftLogRefused : Exception
         new($"the Raft log {file}", $"is damaged: {what}", DamageCure, cause) { IsDamage = true };
 
     internal static RaftLogRefused Missing(string file) =>
-        new($"the Raft log {file}", "is gone", $". Bring it back if you have it{DamageCure}") { IsDamage = true };
+        new($"the Raft log {file}", "is missing", $". Restore the file if you still have it{DamageCure}") { IsDamage = true };
 
     internal static RaftLogRefused FromFailure(SqliteFailure e, string file) =>
         e switch
         {
             { IsDamage: true } or { Code: SQLitePCL.raw.SQLITE_ERROR } => Damaged(file, e.Message, e),
-            { IsBusy: true } => File(file, "is in use by another process", ": stop that one first", e),
+            { IsBusy: true } => File(file, "is in use by another process", ": stop that process first", e),
             _ => Unusable(file, e),
         };
 
     internal static RaftLogRefused Unusable(string file, Exception e) =>
-        File(file, $"can't be opened: {e.Message}", ". Make its folder exist, writable and with free space", e);
+        File(file, $"can't be opened: {e.Message}", ". Make sure that its folder exists, is writable and has free space", e);
 
     /// <summary>Checks whether an error may be transient. All other errors are permanent.</summary>
     internal static bool MayPass(Exception failure) =>
@@ -220,19 +218,19 @@ internal static class RaftLogFile
         if (db.Number("PRAGMA application_id") != ApplicationId)
             throw RaftLogRefused.File(
                 db.Path,
-                "is a database, but no Raft log",
+                "is a database, but not a Raft log",
                 ": give the node a data folder of its own, or move the file away"
             );
         var format = db.Number("PRAGMA user_version");
         if (format != Format)
             throw RaftLogRefused.File(
                 db.Path,
-                $"has format {format}, this version of Eos knows {Format}",
+                $"has format {format}, but this version of Eos supports only format {Format}",
                 ": start the version that wrote it"
             );
         using var row = db.Query("SELECT cluster, member FROM identity WHERE id = 1").Rows();
         return row.Next()
             ? new RaftLogIdentity(row.Text(0), new MemberId(row.Text(1)))
-            : throw RaftLogRefused.Damaged(db.Path, "it does not say whose it is");
+            : throw RaftLogRefused.Damaged(db.Path, "its identity row is missing");
     }
 }

@@ -38,11 +38,11 @@ internal sealed partial class RaftLogRows
     {
         if (from <= _ends.Base.Index || from > _ends.Last.Index)
             return new RaftLogSlice(LogPosition.Start, []);
-        var holder = LastUpTo(from) ?? throw Damage($"entry {from} is gone");
+        var holder = LastUpTo(from) ?? throw Damage($"entry {from} is missing");
         var previous =
             holder.First.Previous == _ends.Base.Index
                 ? _ends.Base
-                : (LastUpTo(holder.First.Previous) ?? throw Damage($"entry {holder.First.Previous} is gone")).Position;
+                : (LastUpTo(holder.First.Previous) ?? throw Damage($"entry {holder.First.Previous} is missing")).Position;
         var found = ImmutableArray.CreateBuilder<LogBatch>();
         var next = holder.First;
         var bytes = 0ul;
@@ -51,7 +51,7 @@ internal sealed partial class RaftLogRows
         {
             var batch = Batch(rows);
             if (batch.First != next)
-                throw Damage($"entry {next} is gone");
+                throw Damage($"entry {next} is missing");
             bytes += (ulong)batch.Payload.Length + 64;
             if (found.Count > 0 && bytes > maxBytes)
                 break;
@@ -73,7 +73,7 @@ internal sealed partial class RaftLogRows
             next =
                 Batch(rows) is var batch && batch.First == next
                     ? batch.Last.Next
-                    : throw Damage($"entry {next} is gone");
+                    : throw Damage($"entry {next} is missing");
     }
 
     /// <summary>Compares the terms table, which has no checksums, with the batches at each term boundary.</summary>
@@ -84,7 +84,7 @@ internal sealed partial class RaftLogRows
             .Append(view.Base.Index.Next);
         foreach (var index in edges.Where(index => index > view.Base.Index && view.Last != view.Base))
             if (LastUpTo(index)?.Term != view.TermAt(index))
-                throw Damage("its table of terms does not fit its entries");
+                throw Damage("its table of terms does not match its entries");
     }
 
     private void Insert(LogBatch batch)
@@ -127,13 +127,13 @@ internal sealed partial class RaftLogRows
     {
         if (from <= _ends.Base.Index)
             throw new InvalidOperationException(
-                $"{db.Path} begins after {_ends.Base.Index}, it can't be cut at {from}"
+                $"can't truncate {db.Path} at {from}: the log begins after {_ends.Base.Index}"
             );
         db.Query("DELETE FROM batches WHERE first >= ?1").Bind(1, from.Value).Run();
         db.Query("DELETE FROM terms WHERE first >= ?1").Bind(1, from.Value).Run();
         LoadLast();
         if (_ends.Last.Index != from.Previous)
-            throw new InvalidOperationException($"{from} is within a batch of {db.Path}, which can't be cut there");
+            throw new InvalidOperationException($"can't truncate {db.Path} at {from}: the index is in the middle of a batch");
     }
 
     private void DropUpTo(LogBatch last)

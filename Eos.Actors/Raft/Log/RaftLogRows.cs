@@ -68,7 +68,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         )
         {
             if (!rows.Next())
-                throw Damage("the row of term and vote is gone");
+                throw Damage("the row of term and vote is missing");
             var at = new LogPosition(new Term(rows.ULong(2)), new LogIndex(rows.ULong(3)));
             var time = TimeSpan.FromTicks(rows.Long(4));
             _ends = new Ends(
@@ -95,7 +95,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     public string Folder()
     {
         using var row = db.Query("SELECT folder FROM identity WHERE id = 1").Rows();
-        return row.Next() ? row.Text(0) : throw Damage("it does not say whose it is");
+        return row.Next() ? row.Text(0) : throw Damage("its identity row is missing");
     }
 
     /// <summary>Returns the last known log state of each other member.</summary>
@@ -147,7 +147,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
                 terms.Add((new Term(rows.ULong(0)), LogIndex.Max(new LogIndex(rows.ULong(1)), _ends.Base.Index.Next)));
         var known = _ends.Last == _ends.Base ? [] : terms.ToImmutable();
         if (_ends.Last != _ends.Base && (known.IsEmpty || known[^1].Term != _ends.Last.Term))
-            throw Damage("its table of terms does not fit its entries");
+            throw Damage("its table of terms does not match its entries");
         var view = new LogView(_ends.Base, known, [], _ends.Last);
         VerifyTerms(view);
         var memberships = ImmutableArray.CreateBuilder<(LogIndex, Membership)>();

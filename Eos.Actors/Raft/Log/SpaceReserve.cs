@@ -50,8 +50,7 @@ internal sealed class SpaceReserve(string folder, long size, Action<Exception?> 
         _isUsed = true;
         health(
             new IOException(
-                $"the disk of {folder} is full: the member goes on with the {size} bytes that it had reserved; "
-                    + "make space"
+                $"the disk of {folder} is full: the member is using the {size} bytes that it had reserved; free some space"
             )
         );
     }

@@ -99,7 +99,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
             return;
         _waiting.Clear();
         if (_lost > 0)
-            Context.GetLogger().Error("{0} audit records are lost", _lost);
+            Context.GetLogger().Error("{0} audit records were dropped because the buffer was full", _lost);
         _lost = 0;
     }
 

@@ -22,7 +22,7 @@ internal sealed record AuditSettings(string Mode, IReadOnlyList<string> Suffixes
         ArgumentOutOfRangeException.ThrowIfLessThan(settings.Rotation, TimeSpan.FromSeconds(1), "rotation");
         return Modes.Contains(settings.Mode)
             ? settings
-            : throw new ArgumentException($"mode: '{settings.Mode}' is none of {string.Join(", ", Modes)}");
+            : throw new ArgumentException($"mode: '{settings.Mode}' is not one of {string.Join(", ", Modes)}");
     }
 
     public bool Records(AuditRecord record, string mode) =>

@@ -23,6 +23,6 @@ internal static class Auditing
                 Props.Create(() => new AuditLog(settings, files, clock)).WithDispatcher(OwnThread),
                 AuditLog.Name
             )
-            : throw new Akka.Configuration.ConfigurationException("eos.audit.mode needs eos.io.folder");
+            : throw new Akka.Configuration.ConfigurationException("eos.audit.mode requires eos.io.folder to be set");
     }
 }

@@ -168,7 +168,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     private void Stop(string why)
     {
-        Context.GetLogger().Info("services pause: {0}", why);
+        Context.GetLogger().Info("background services are paused: {0}", why);
         Context.Stop(Self);
     }
 

@@ -37,7 +37,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
                 is not Claimed
                     and var answer
         )
-            throw new EosException(Errno.Stale, $"the rows of services can't be claimed: {answer}");
+            throw new EosException(Errno.Stale, $"can't claim the service state in the metadata store: {answer}");
 
         foreach (var index in client is null ? [] : indexes)
         {
@@ -46,7 +46,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
                 var page =
                     await client!.LookAsync(new ScanIndex(index, default, from, MaxConcurrent)).ConfigureAwait(false)
                         as IndexRows
-                    ?? throw new EosException(Errno.TryAgain, "the rows of services can't be read");
+                    ?? throw new EosException(Errno.TryAgain, "can't read the service state from the metadata store");
                 rows.AddRange(page.Rows.Select(row => (index, row)));
                 after = page.More ? page.Rows[^1].Key : default(ReadOnlyMemory<byte>?);
             }

@@ -65,7 +65,7 @@ internal sealed class LruService : IService
 
     private static Job? PlanBucket(WalkedDirectory bucket) =>
         bucket.Record.Attributes.ContainsKey(ObjectAttributes.Lifecycle)
-            ? new Job($"follow the lifecycle of {bucket.Path}", start => new BucketExpiryJob(bucket, start))
+            ? new Job($"apply the lifecycle rules of {bucket.Path}", start => new BucketExpiryJob(bucket, start))
             : null;
 
     private static Job? PlanDirectory(WalkedDirectory directory, LruPolicy policy, Instant now)

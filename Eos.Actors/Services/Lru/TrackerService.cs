@@ -27,6 +27,6 @@ internal sealed class TrackerService : IService
     private static Job Plan(SourceItem item, ServiceFacts facts, Tally tally)
     {
         var oldest = facts.Now - TimeSpan.FromSeconds(facts.Number("tracker.age"));
-        return new Job($"look at {item.Name}", start => new LeftOverJob(item, oldest, start));
+        return new Job($"check {item.Name}", start => new LeftOverJob(item, oldest, start));
     }
 }

@@ -31,7 +31,7 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
             return null;
 
         var options = step == CleaningStep.Count ? NoOptions.SetItem("count", "") : NoOptions;
-        return new Job(step == CleaningStep.Count ? "look for expired entries" : "remove expired entries", start =>
+        return new Job(step == CleaningStep.Count ? "count expired entries" : "remove expired entries", start =>
             AdminOperation.Create(
                 new Administer(start.Head, "recycle", "clean", [], options),
                 RecycleBin.Keeper,

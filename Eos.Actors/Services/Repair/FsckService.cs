@@ -58,7 +58,7 @@ internal sealed class FsckService : IService
             yield return new($"disk:{fs}", new FileSource.Unindexed(fs), interval, Examine) { IsRemembered = true };
 
         Job Examine(SourceItem item, ServiceFacts now, Tally tally) =>
-            new($"look at the copy on filesystem {item.Stray!.Fs}", start => new StrayJob(item, item.Stray.Fs, start)
+            new($"check the copy on filesystem {item.Stray!.Fs}", start => new StrayJob(item, item.Stray.Fs, start)
             {
                 Repairs = repairs,
             });

@@ -49,12 +49,12 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(Look), new Look(), last.Report is null ? interval / 10 : interval);
         });
 
-        _meter.CreateObservableGauge("eos_health", Verdict, description: "0: OK, 1: WARNING, 2: FAIL, 3: not known");
+        _meter.CreateObservableGauge("eos_health", Verdict, description: "0: OK, 1: WARNING, 2: FAIL, 3: unknown");
         _meter.CreateObservableGauge("eos_files_unhealthy", Files, description: "Files of the instance, by state");
-        Gauge("eos_service_queued", "Files that a service still has to look at", status => status.Queued);
-        Gauge("eos_service_running", "Jobs of a service that run", status => status.Running);
-        Counter("eos_service_done", "Jobs of a service that are done", status => status.Done);
-        Counter("eos_service_failed", "Jobs of a service that have failed", status => status.Failed);
+        Gauge("eos_service_queued", "Files that a service still has to process", status => status.Queued);
+        Gauge("eos_service_running", "Running jobs of a service", status => status.Running);
+        Counter("eos_service_done", "Completed jobs of a service", status => status.Done);
+        Counter("eos_service_failed", "Failed jobs of a service", status => status.Failed);
         Counter("eos_service_bytes", "Bytes that a service has written", status => status.Bytes);
         InstanceMeter.AddTo(_meter, last);
     }

@@ -20,7 +20,7 @@ internal static class InstanceMeter
 
     public static void AddTo(Meter meter, LastHealth last)
     {
-        Gauge("eos_tolerated_failures", "How many more nodes, or else disks, may fail", report =>
+        Gauge("eos_tolerated_failures", "Further node or disk failures that the instance can tolerate", report =>
             [Of(report.Tolerance.Nodes, "kind", "node"), Of(report.Tolerance.Disks, "kind", "disk")]
         );
         Gauge("eos_deletion_paused", "1: automatic deletion is paused", report =>
@@ -34,17 +34,17 @@ internal static class InstanceMeter
         );
         Gauge("eos_filesystems", "Filesystems by state", Filesystems);
         Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);
-        Gauge("eos_filesystem_fullest_ratio", "Fill of the fullest filesystem, 0 to 1", Fullest);
-        Gauge("eos_space_capacity_bytes", "Bytes of the disks of a space", OfSpaces(sums => sums.Capacity));
+        Gauge("eos_filesystem_fullest_ratio", "Used fraction of the fullest filesystem, 0 to 1", Fullest);
+        Gauge("eos_space_capacity_bytes", "Total bytes on the disks of a space", OfSpaces(sums => sums.Capacity));
         Gauge("eos_space_used_bytes", "Bytes in use on the disks of a space", OfSpaces(sums => sums.Used));
-        Gauge("eos_space_writable_bytes", "Free bytes on disks that take files", OfSpaces(sums => sums.FreeRw));
+        Gauge("eos_space_writable_bytes", "Free bytes on disks that accept writes", OfSpaces(sums => sums.FreeRw));
         Gauge("eos_node_up", "1: the node is in the cluster", report =>
             report.Roster?.NodeInfos.Select(info => Of(report.Roster.IsRunning(info) ? 1 : 0, "node", info.Name)) ?? []
         );
         Gauge("eos_service_on", "0: the service is switched off", report =>
             report.Services.Select(status => Of(status.State == "off" ? 0 : 1, "service", status.Name))
         );
-        Gauge("eos_backup_time_seconds", "When the last good backup was made, since 1970; 0: never", report =>
+        Gauge("eos_backup_time_seconds", "Unix time of the last successful backup; 0: never", report =>
             [new(report.Backups.Where(note => note.Folder.Length > 0).Select(note => note.Made).DefaultIfEmpty().Max())]
         );
         Gauge("eos_backups_failing", "Nodes whose last backup has failed", report =>

@@ -57,7 +57,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         Receive<Status.Failure>(failure =>
         {
             var level = TransferRefusal.FromFailure(failure.Cause) is null ? LogLevel.ErrorLevel : LogLevel.InfoLevel;
-            log.Log(level, null, "filesystem {0}: the scan waits: {1}", gate.Id, failure.Cause.Message);
+            log.Log(level, null, "filesystem {0}: the scan is paused: {1}", gate.Id, failure.Cause.Message);
             Pause();
         });
     }

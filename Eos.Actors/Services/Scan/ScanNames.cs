@@ -40,7 +40,7 @@ internal sealed class ScanNames(IndexReader rows, IActorRef directories, FsId fs
                 ],
                 page.More
             )
-            : throw new EosException(Errno.TryAgain, "the group does not answer");
+            : throw new EosException(Errno.TryAgain, "the metadata store does not respond");
     }
 
     public async Task<ImmutableArray<FileRecord>> LookUpAsync(DirectoryId directory, ImmutableArray<FileId> files)
@@ -59,6 +59,6 @@ internal sealed class ScanNames(IndexReader rows, IActorRef directories, FsId fs
             throw Silent();
         }
 
-        EosException Silent() => new(Errno.TryAgain, $"directory {directory} does not answer");
+        EosException Silent() => new(Errno.TryAgain, $"directory {directory} does not respond");
     }
 }

@@ -179,15 +179,13 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         if (changes.Term < tree.Term)
             throw new EosException(
                 Errno.Stale,
-                "the other site has not taken over from this one, so this copy may be the newer one: "
-                    + "run 'eos mirror promote --force' at one of them"
+                "the other site has not taken over from this one, so this copy may be newer; run 'eos mirror promote --force' at one of the sites"
             );
         var source = $"{changes.Store} {changes.Tree}";
         if (Status.Source.Length > 0 && Status.Source != source)
             throw new EosException(
                 Errno.Stale,
-                "the source was restored or replaced, so this copy may be the better one: "
-                    + "run 'eos mirror promote --force' or 'eos mirror follow'"
+                "the source was restored or replaced, so this copy may have better data; run 'eos mirror promote --force' or 'eos mirror follow'"
             );
         Progress.Change(status =>
             status with

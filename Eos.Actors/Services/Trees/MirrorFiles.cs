@@ -78,7 +78,7 @@ internal sealed record MirrorFiles(
             if (await TryLinkAsync(job, cancel) is { } linked)
                 job = job with { Existing = linked };
             if (job.Differs && wanted.IsAway && mayWait && Progress.HasRoomForFailures)
-                throw new EosException(Errno.TryAgain, "the hard link waits for its file");
+                throw new EosException(Errno.TryAgain, "the target of the hard link has not been copied yet");
 
             await PlaceAsync(job, cancel);
             if (!wanted.IsAway)

@@ -80,7 +80,7 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
         if (_failures.GetValueOrDefault(name) == error)
             return;
         if (error is not null && _failures.Count >= MaxFailures && !_failures.ContainsKey(name))
-            throw new EosException(Errno.NoNetwork, $"{MaxFailures} entries have failed, such as {error}");
+            throw new EosException(Errno.NoNetwork, $"{MaxFailures} entries have failed, for example: {error}");
         await parts.WriteAsync(error is null ? TreeParts.Delete(TreeRows.Index, key) : TreeParts.Set(key, error));
         if (error is null)
             _failures.TryRemove(name, out _);

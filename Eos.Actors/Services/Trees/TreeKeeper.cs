@@ -60,8 +60,8 @@ internal sealed class TreeKeeper(TreeParts parts, DirectoryId top, TreeSettings 
         await marker.MarkAsync(top, cancel);
         var (wrong, why) =
             settings.IsOpen ? default
-            : marker.OtherTree != default ? (marker.OtherTree, "is a tree, or a bucket with notifications")
-            : (await marker.FindCrossingLinkAsync(cancel), "has a hard link to a file outside");
+            : marker.OtherTree != default ? (marker.OtherTree, "is already a tree or a bucket with notifications")
+            : (await marker.FindCrossingLinkAsync(cancel), "has a hard link to a file outside the tree");
         if (wrong is { } directory)
             await SaveAsync(
                 Status with

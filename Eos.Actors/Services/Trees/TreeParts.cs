@@ -132,7 +132,7 @@ internal sealed class TreeParts(ServiceParts node, KvClient store, ulong token, 
 
     public ValueTask DisposeAsync() => Client.DisposeAsync();
 
-    private static EosException Unavailable() => new(Errno.NoNetwork, "this site's metadata store does not answer");
+    private static EosException Unavailable() => new(Errno.NoNetwork, "this site's metadata store does not respond");
 }
 
 /// <summary>The change feed settings: <c>eos.feed</c>.</summary>

@@ -117,7 +117,7 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
         }
 
         if (ended is { Failure: not (null or EosException), Of.IsStopping: false })
-            Context.GetLogger().Warning(ended.Failure, "the worker of {0} has failed, and goes on", ended.Key);
+            Context.GetLogger().Warning(ended.Failure, "the worker for {0} failed and will retry", ended.Key);
         if (!ended.Of.IsStopping)
             Timers.StartSingleTimer(ended.Key, new Due(ended.Key), ended.Pause.Value);
     }

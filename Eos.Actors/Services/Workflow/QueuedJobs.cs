@@ -36,7 +36,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
     public Task<JobEnd?> RecoverAsync(QueueEntry entry, CancellationToken cancel) =>
         FinishAsync(
             entry,
-            _ => Task.FromResult(WorkflowOutcome.Failed(Errno.Interrupted, "its master was lost")),
+            _ => Task.FromResult(WorkflowOutcome.Failed(Errno.Interrupted, "interrupted because its master was lost")),
             cancel
         );
 

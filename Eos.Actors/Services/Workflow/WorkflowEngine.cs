@@ -65,7 +65,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             _pass = null;
             _passed = passed.HadWork ? default : parts.Clock.Now;
             if (passed.Failure is { } failure)
-                _log.Warning("the queues of workflows can't be read: {0}", failure.Message);
+                _log.Warning("can't read the workflow queues: {0}", failure.Message);
         });
     }
 

@@ -153,7 +153,7 @@ internal sealed class DraftWriter
         if (HasCheckpoint)
             return new TransferRefusal(Errno.Invalid, "the file has a checkpoint already");
         if (IsChanged && !MayCommitEarly)
-            return new TransferRefusal(Errno.NotSupported, "a file that counts only as a whole has no checkpoints");
+            return new TransferRefusal(Errno.NotSupported, "checkpoints are not supported for a file that is committed only as a whole");
         return await SyncAsync() ?? await ChangeAsync(_ => _draft.Rebase(_draft.Basis with { HasCheckpoint = true }));
     }
 
@@ -229,7 +229,7 @@ internal sealed class DraftWriter
             if (TryReserve(at, bytes))
                 return;
         }
-        throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no room for {bytes} more bytes");
+        throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no space for {bytes} more bytes");
     }
 
     /// <summary>
@@ -315,7 +315,7 @@ internal sealed class DraftWriter
         }
         catch (DiskFault fault)
         {
-            _parts.Server.Notice($"the draft of {_capability.Path}: {fault.Message}");
+            _parts.Server.Notice($"can't release the draft of {_capability.Path}: {fault.Message}");
         }
         finally
         {

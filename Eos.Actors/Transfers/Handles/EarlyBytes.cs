@@ -23,9 +23,9 @@ internal sealed class EarlyBytes(IDraftShelf shelf, OpenId open) : IDisposable
             {
                 _draft ??= Draft.CreateScratch(shelf, open);
                 if (_draft.Extents.Count >= MaxRanges)
-                    throw new EosException(Errno.OutOfMemory, $"{MaxRanges} pieces have come before their turn");
+                    throw new EosException(Errno.OutOfMemory, $"too many out-of-order writes; the max is {MaxRanges}");
                 if (shelf.Room < (ulong)bytes.Length)
-                    throw new EosException(Errno.NoSpace, "no room for bytes that have come before their turn");
+                    throw new EosException(Errno.NoSpace, "no disk space to buffer out-of-order writes");
                 _draft.Write(bytes, at, Instant.Epoch);
                 return true;
             })

@@ -92,7 +92,7 @@ internal sealed class HandleKeeper : IAsyncDisposable
         }
         catch (Exception failure) when (failure is DiskFault or EosException or ObjectDisposedException)
         {
-            _parts.Server.Notice($"open files: {failure.Message}");
+            _parts.Server.Notice($"maintenance of open files failed: {failure.Message}");
         }
     }
 }

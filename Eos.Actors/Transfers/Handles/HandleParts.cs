@@ -31,9 +31,9 @@ internal sealed record HandleParts(
         }
         catch (EosException failure)
         {
-            Server.Notice($"the close of {opened.Path}: {failure.Message}");
+            Server.Notice($"can't report the close of {opened.Path}: {failure.Message}");
             return client.Workflow.Length > 0
-                ? new TransferRefusal(failure.Why, $"stored, but {failure.Message}")
+                ? new TransferRefusal(failure.Why, $"the file was stored, but {failure.Message}")
                 : null;
         }
     }

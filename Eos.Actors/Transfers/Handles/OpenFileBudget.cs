@@ -54,9 +54,9 @@ internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
             {
                 var taken = _taken.GetValueOrDefault(key);
                 if (taken.Descriptors + descriptors > maxDescriptors * part)
-                    throw TooMany(why, $"{who} may have {(long)(maxDescriptors * part)}");
+                    throw TooMany(why, $"{who} may have {(long)(maxDescriptors * part)} file descriptors");
                 if (taken.Bytes + bytes > maxBytes * part)
-                    throw TooMany(why, $"those of {who} may take {(long)(maxBytes * part) >> 20} MiB of memory");
+                    throw TooMany(why, $"the open files of {who} may take {(long)(maxBytes * part) >> 20} MiB of memory");
             }
             Add([client, uid, this], descriptors, bytes);
         }

@@ -56,7 +56,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     {
         if (await handle.LeaveAsync(since) is { } refusal)
             parts.Server.Notice(
-                $"changes of file {handle.File} whose client is gone are not committed: {refusal.Text}"
+                $"can't commit the changes to file {handle.File} after its client disconnected: {refusal.Text}"
             );
     }
 
@@ -70,7 +70,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
             ?? throw new EosException(Errno.AccessDenied, "the capability is for filesystems of another node");
         var name = Draft.NameOf(capability.Open);
         if (!_taken.TryAdd(name, true))
-            throw new EosException(Errno.TryAgain, "what came by an earlier connection is being committed");
+            throw new EosException(Errno.TryAgain, "changes from an earlier connection are still being committed");
         WriteHandle handle;
         try
         {
@@ -146,11 +146,11 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         }
         catch (DiskFault fault) when (!fault.IsDamage && age <= DraftLife)
         {
-            parts.Server.Notice($"draft {name} of filesystem {gate.Id} is tried again: {fault.Message}");
+            parts.Server.Notice($"draft {name} of filesystem {gate.Id} will be retried: {fault.Message}");
         }
         catch (DiskFault fault)
         {
-            parts.Server.Notice($"draft {name} of filesystem {gate.Id} is given up: {fault.Message}");
+            parts.Server.Notice($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
             shelf.Remove(name);
         }
         finally

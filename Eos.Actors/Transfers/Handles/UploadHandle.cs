@@ -32,7 +32,7 @@ internal sealed class UploadHandle(
     public override long Length => writer.Length;
 
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        Task.FromResult(new TransferOutcome<int>(0, new TransferRefusal(Errno.NotSupported, "it is open for writing")));
+        Task.FromResult(new TransferOutcome<int>(0, new TransferRefusal(Errno.NotSupported, "the file is open for an upload and can't be read")));
 
     public override async Task<TransferRefusal?> WriteAsync(
         long at,
@@ -49,7 +49,7 @@ internal sealed class UploadHandle(
         if (known > 0 && at + known > _resumedAt)
             return new TransferRefusal(
                 Errno.NotSupported,
-                $"byte {at} has come already: a file that is written whole is written in order"
+                $"byte {at} was already received: a whole-file upload must be written in order"
             );
         return await StoreAsync(bytes[known..], cancel)
             ?? (_early is null ? null : await _early.HandOnAsync(Length, more => StoreAsync(more, cancel)));
@@ -60,7 +60,7 @@ internal sealed class UploadHandle(
         Failure ??=
             at == Length
                 ? await writer.ReceiveAsync(source, cancel)
-                : new TransferRefusal(Errno.Invalid, $"byte {Length} comes next, not {at}");
+                : new TransferRefusal(Errno.Invalid, $"writes must be sequential: expected offset {Length}, but got {at}");
         return new(Length - at, Failure);
     }
 
@@ -70,7 +70,7 @@ internal sealed class UploadHandle(
                 ? null
                 : new TransferRefusal(
                     Errno.NotSupported,
-                    $"{Length} bytes have come: a file that is written whole is not cut"
+                    $"can't change the length of a whole-file upload; {Length} bytes were received"
                 )
         );
 
@@ -93,9 +93,9 @@ internal sealed class UploadHandle(
     protected override TransferRefusal? FindMissing()
     {
         if (_early?.FindFrom(Length) is { } behind)
-            return new TransferRefusal(Errno.Invalid, $"bytes {Length} to {behind - 1} have not come");
+            return new TransferRefusal(Errno.Invalid, $"bytes {Length} to {behind - 1} were not received");
         if (Length == 0 && _announced > 0)
-            return new TransferRefusal(Errno.Invalid, $"none of {_announced} bytes have come");
+            return new TransferRefusal(Errno.Invalid, $"none of the {_announced} announced bytes were received");
         // Without an announced length, only a further write shows the client's position.
         return _isReopened && (_announced is null ? !_hasWritten : Length < _announced)
             ? new TransferRefusal(Errno.InputOutput, $"the upload was interrupted: bytes from {Length} on may be lost")
@@ -116,7 +116,7 @@ internal sealed class UploadHandle(
         if (bytes.IsEmpty)
             return null;
         if (Stored is not null)
-            return new TransferRefusal(Errno.Invalid, $"{_announced} bytes were announced, and more come");
+            return new TransferRefusal(Errno.Invalid, $"received more than the announced {_announced} bytes");
         return Failure = await writer.WriteAsync(Length, new ReadOnlySequence<byte>(bytes), cancel);
     }
 }

@@ -102,7 +102,7 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
     {
         foreach (var other in writers.Beside(this))
             if (await other.InTurnAsync(() => other.Writer.YieldAsync(start, end)) is { } refusal)
-                return await FailAsync(refusal with { Text = $"another writer's changes come first: {refusal.Text}" });
+                return await FailAsync(refusal with { Text = $"can't commit another writer's earlier changes: {refusal.Text}" });
         return await InTurnAsync(change);
     }
 

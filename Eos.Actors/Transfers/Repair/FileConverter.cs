@@ -16,7 +16,7 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
     public async Task ConvertAsync(RestoreJob job, ChainGrant to)
     {
         var from = job.Grant;
-        var elsewhere = new EosException(Errno.NoDevice, "the bytes of the file are on other filesystems");
+        var elsewhere = new EosException(Errno.NoDevice, "the file is on other filesystems");
         await using var source = await FileReader.OpenBytesAsync(
             peers,
             settings,
@@ -75,5 +75,5 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
             throw new EosException(refusal.Why, refusal.Text);
     }
 
-    private static CapabilityKeys NoKeys() => throw new InvalidOperationException("no client comes in here");
+    private static CapabilityKeys NoKeys() => throw new InvalidOperationException("capability keys are not available during a conversion");
 }

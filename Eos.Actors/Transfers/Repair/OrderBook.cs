@@ -24,7 +24,7 @@ internal sealed class OrderBook
     {
         if (order.Token != 0 && order.Token < _token)
         {
-            asker.Tell(OrderResult.Of(order, Errno.Stale, "a later master has given orders"));
+            asker.Tell(OrderResult.Of(order, Errno.Stale, "the order is from a former master; a newer master has taken over"));
             return true;
         }
 

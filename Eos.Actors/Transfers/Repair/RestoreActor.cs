@@ -107,7 +107,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     {
         if (_work.JobOf(order) is not { } job)
         {
-            Sender.Tell(OrderResult.Of(order, Errno.Invalid, "the order has no capability"));
+            Sender.Tell(OrderResult.Of(order, Errno.Invalid, "the order has no valid capability"));
             return;
         }
 
@@ -144,7 +144,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         Context
             .GetLogger()
             .Warning(
-                "filesystem {0}: too many replicas wait to be looked after; {1} of file {2} is not done",
+                "filesystem {0}: the repair queue is full; task {1} for file {2} was dropped",
                 _gate.Id,
                 job.Task,
                 job.File
@@ -181,7 +181,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             RunAsync(job)
                 .PipeTo(Self, failure: fault => new RestoreEnd(job, RestoreOutcome.Failed)
                 {
-                    Failure = new Refusal(Errno.InputOutput, $"a fault: {fault}"),
+                    Failure = new Refusal(Errno.InputOutput, $"unexpected error: {fault}"),
                 });
     }
 
@@ -260,7 +260,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
                 ReportFault(x);
                 break;
             case RestoreOutcome.Made:
-                Context.GetLogger().Info("filesystem {0}: file {1} is done: {2}", _gate.Id, job.File, job.Task);
+                Context.GetLogger().Info("filesystem {0}: file {1}: task {2} completed", _gate.Id, job.File, job.Task);
                 break;
             case RestoreOutcome.Failed:
                 LogFailure(x);
@@ -281,7 +281,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         Context
             .GetLogger()
             .Warning(
-                "filesystem {0}: file {1} is not done: {2}: {3}",
+                "filesystem {0}: file {1}: task {2} failed: {3}",
                 _gate.Id,
                 x.Job.File,
                 x.Job.Task,

@@ -295,8 +295,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
                 throw new PeerFault(
                     source,
                     Errno.InputOutput,
-                    $"filesystem {source} gave {size} bytes with {sum.Hex}, the file has {content.Size} "
-                        + $"with {content.Checksum.Hex}"
+                    $"filesystem {source} sent {size} bytes with checksum {sum.Hex}, but the file has {content.Size} bytes with checksum {content.Checksum.Hex}"
                 );
 
             return new ReplicaRecord(

@@ -90,8 +90,7 @@ internal sealed class ChainLink : IAsyncDisposable
             throw new PeerFault(
                 _next.Place.Fs,
                 Errno.TimedOut,
-                $"filesystem {_next.Place.Fs} has not said within {_answerTimeout.TotalSeconds:0} s that it has "
-                    + "the bytes"
+                $"filesystem {_next.Place.Fs} did not acknowledge the data within {_answerTimeout.TotalSeconds:0} s"
             );
         }
     }
@@ -109,7 +108,7 @@ internal sealed class ChainLink : IAsyncDisposable
     private async Task EndedEarlyAsync()
     {
         await _answer;
-        throw new InvalidOperationException("the next server answered before it had all bytes");
+        throw new InvalidOperationException("the next server responded before it received all data");
     }
 
     private async Task<PeerReplica> RunAsync(IPeers peers, ChainGrant next, ulong? size, Instant modified)
@@ -126,7 +125,7 @@ internal sealed class ChainLink : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!_isClosed)
         {
-            var text = $"filesystem {next.Place.Fs} took nothing for {peers.Patience.TotalSeconds:0} s";
+            var text = $"filesystem {next.Place.Fs} accepted no data for {peers.Patience.TotalSeconds:0} s";
             throw new PeerFault(next.Place.Fs, Errno.TimedOut, text);
         }
         finally

@@ -69,7 +69,7 @@ internal static class ReplicaBatch
         }
         catch (Exception malformed) when (malformed is not OutOfMemoryException)
         {
-            throw new EosException(Errno.Invalid, $"this is no batch of replicas: {malformed.Message}");
+            throw new EosException(Errno.Invalid, $"invalid replica batch: {malformed.Message}");
         }
     }
 
@@ -87,7 +87,7 @@ internal static class ReplicaBatch
             return Outcome.Of(refusal!);
         if (!to.Grant.Capability.IsSmall || entry.Position == 0)
             return Outcome.Of(
-                new TransferRefusal(Errno.Invalid, "a batch has further replicas or stripes of small uploads")
+                new TransferRefusal(Errno.Invalid, "a batch may contain only the non-head replicas or stripes of small uploads")
             );
         if (entry.Settlement is { } settlement)
         {

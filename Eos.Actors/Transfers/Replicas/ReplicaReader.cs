@@ -230,7 +230,7 @@ internal sealed class ReplicaReader : IFileBytes
         try
         {
             var read = _own!.Read(into, at);
-            return read > 0 ? read : throw new DiskFault(Errno.InputOutput, Broken("it ends early").Message);
+            return read > 0 ? read : throw new DiskFault(Errno.InputOutput, Broken("it is truncated").Message);
         }
         catch (DiskFault changed) when (changed.Why == Errno.Stale)
         {
@@ -300,7 +300,7 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     private PeerFault EndsEarly(ChainGrant other) =>
-        new(other.Place.Fs, Errno.InputOutput, Broken("it ends early").Message);
+        new(other.Place.Fs, Errno.InputOutput, Broken("it is truncated").Message);
 
     /// <summary>Builds a record from the capability and the remote server's modification time.</summary>
     private ReplicaRecord RecordOf(IPeerBytes bytes)

@@ -79,7 +79,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         if (!isCopy && fileSum.FinishValue() is var sum && sum != content.Checksum)
             throw new EosException(
                 Errno.InputOutput,
-                $"the other stripes give a file with checksum {sum.Hex}, it has {content.Checksum.Hex}"
+                $"the file reconstructed from the other stripes has checksum {sum.Hex}, but {content.Checksum.Hex} is expected"
             );
     }
 
@@ -103,7 +103,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             IsBeforeOverwrite = true,
         };
         if (await gate.AskDirectoryAsync(question) is not { Verdicts: [FstProtocol.Ownership.Unknown] })
-            throw new EosException(Errno.TryAgain, "it has another stripe, which the file may count by now");
+            throw new EosException(Errno.TryAgain, "the filesystem holds another stripe of the file, which may be in use by now");
     }
 
     private Task<ReplicaRecord> StoreAsync(RestoreJob job, StripeSet set, int index, bool isCopy)

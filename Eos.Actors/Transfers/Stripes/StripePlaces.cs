@@ -50,7 +50,7 @@ internal sealed class StripePlaces : IAsyncDisposable
                     if (index == places._ownIndex || !places._others.TryAdd(index, (link, place.Place.Fs)))
                         throw new EosException(
                             Errno.TryAgain,
-                            $"stripe {index} is there twice, so another one is missing"
+                            $"stripe {index} is stored twice, so another stripe is missing"
                         );
                 }
                 catch
@@ -101,7 +101,7 @@ internal sealed class StripePlaces : IAsyncDisposable
         {
             foreach (var (answer, (_, fs)) in answers.Zip(_others.Values))
                 if ((await answer).Size != (ulong)length)
-                    throw new PeerFault(fs, Errno.InputOutput, $"filesystem {fs} has a stripe of another length");
+                    throw new PeerFault(fs, Errno.InputOutput, $"filesystem {fs} stored a stripe of the wrong length");
             cancel.ThrowIfCancellationRequested();
             _isComplete = true;
         }

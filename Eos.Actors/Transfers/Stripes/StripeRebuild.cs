@@ -70,7 +70,7 @@ internal static class StripeRebuild
     public static Task ReceiveAsync(Admission to, PipeReader body, Instant modified, CancellationToken cancel)
     {
         var (gate, content) = (to.Gate, to.Grant.Capability.Content);
-        var stripe = to.Grant.Capability.Rebuilt ?? throw new EosException(Errno.Invalid, "no stripe is named");
+        var stripe = to.Grant.Capability.Rebuilt ?? throw new EosException(Errno.Invalid, "the capability does not specify a stripe to rebuild");
 
         // In a restore, the capability lists only locations that already hold the file.
         var capability = to.Grant.Capability with { Places = [] };
@@ -78,7 +78,7 @@ internal static class StripeRebuild
         return Restorer.AttachAsync(gate, job, async () =>
         {
             if (gate.Disk.FindRecord(job.File) is not null || gate.Disk.IsUnsettled(job.File, capability.Open))
-                throw new EosException(Errno.Exists, $"it has a stripe of file {job.File}");
+                throw new EosException(Errno.Exists, $"the filesystem already has a stripe of file {job.File}");
 
             var record = await StoreAsync(gate, job, body, modified);
             return record with { Size = content.Size ?? 0, Checksum = content.Checksum, Stripe = null };
@@ -98,7 +98,7 @@ internal static class StripeRebuild
         return Copier.StoreAsync(gate, job, ((ulong)length, StripeMark.Checksum), PartsAsync(), (size, sum) =>
             size == (ulong)length && sum.Hex == trailer
                 ? StripeMaker.RecordOf(capability, capability.Rebuilt!.Index, size, sum, modified)
-                : throw new EosException(Errno.InputOutput, "the stripe has not arrived with its checksum")
+                : throw new EosException(Errno.InputOutput, "the received stripe is incomplete or does not match its checksum")
         );
 
         async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()
@@ -129,5 +129,5 @@ internal static class StripeRebuild
     private static ChainGrant ParseTarget(string text) =>
         SignedCapability.Peek(text) is { Rebuilt: not null, Places.Length: 1 } capability
             ? new ChainGrant(capability, text, 0)
-            : throw new EosException(Errno.Invalid, "the order names no target");
+            : throw new EosException(Errno.Invalid, "the rebuild order has no valid target");
 }

@@ -44,7 +44,7 @@ internal static class StripeRules
         if (!isUntold && q.Own is { } own && there.All(place => place.Index != own))
             return own;
         if (q.Others.Any(place => place.IsSilent))
-            throw new EosException(Errno.TryAgain, "a server that has a stripe does not say which");
+            throw new EosException(Errno.TryAgain, "cannot choose a stripe to rebuild: a server that holds a stripe did not report its index");
 
         var missing = Enumerable.Range(0, q.Stripes).Except(there.Select(place => place.Index!.Value)).ToList();
         if (missing.Count == 0)
@@ -54,7 +54,7 @@ internal static class StripeRules
         if (isUntold)
             return missing is [var only]
                 ? only
-                : throw new EosException(Errno.TryAgain, "it can't be told which stripe is to be moved");
+                : throw new EosException(Errno.TryAgain, "cannot determine which stripe to move");
 
         var empty = q.Others.Where(place => place.Index is null).Select(place => place.Fs).ToList();
         if (!q.IsPlace)
@@ -63,11 +63,11 @@ internal static class StripeRules
                 : throw new EosException(Errno.Exists, "no further stripe is missing");
 
         if (q.IsOwnUnread && missing.Count > 1)
-            throw new EosException(Errno.InputOutput, "the disk does not say which stripe it has");
+            throw new EosException(Errno.InputOutput, "cannot read the index of the local stripe from the disk");
 
         // An offline location may hold one of the missing stripes.
         if (missing.Count > empty.Count + 1)
-            throw new EosException(Errno.TryAgain, "it can't be told which stripe this was while others are away");
+            throw new EosException(Errno.TryAgain, "cannot determine which stripe was lost while other filesystems of the file are offline");
         return missing[empty.Count(fs => fs.Value < q.Fs.Value)];
     }
 }

@@ -231,8 +231,7 @@ internal sealed class StripeSender : IAsyncDisposable
                     new PeerFault(
                         place.Place.Fs,
                         Errno.InputOutput,
-                        $"filesystem {place.Place.Fs} has stored {stored.Size} bytes with checksum "
-                            + $"{stored.Checksum?.Hex}, {_length} with {sum.Hex} were sent"
+                        $"filesystem {place.Place.Fs} stored {stored.Size} bytes with checksum {stored.Checksum?.Hex}, but {_length} bytes with checksum {sum.Hex} were sent"
                     )
                 );
         }

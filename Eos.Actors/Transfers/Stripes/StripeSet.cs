@@ -250,7 +250,7 @@ internal sealed class StripeSet : IDisposable
     private EosException TooFew(int found, Exception? last) =>
         new(
             IsStale(last) ? Errno.Stale : Errno.InputOutput,
-            $"{found} of the {_code.Data} stripes that it takes can be read: {last?.Message ?? "there are no more"}"
+            $"only {found} of the {_code.Data} required stripes can be read: {last?.Message ?? "there are no more"}"
         );
 
     /// <summary>The result of reading from one source. <c>Failure</c> is null on success.</summary>

@@ -78,7 +78,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         for (var done = 0; done < Bytes.Length; )
         {
             var read = _own.Read(Bytes.Span[done..], at + done);
-            done += read > 0 ? read : throw new DiskFault(Errno.InputOutput, "the stripe ends early");
+            done += read > 0 ? read : throw new DiskFault(Errno.InputOutput, "the stripe is shorter than expected");
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
                 ? await peers.ReadAsync(place, at, cancel)
                 : await peers.ReadPartAsync(place, new ByteSpan(at, Bytes.Length), cancel);
             _remoteAt = at;
-            Index = _remote.Stripe ?? throw Failure("gave no stripe");
+            Index = _remote.Stripe ?? throw Failure("did not return a stripe");
             Modified = _remote.Modified;
             Holes = _remote.Holes;
         }
@@ -107,7 +107,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         for (var done = 0; done < Bytes.Length; )
         {
             var read = await _remote.ReadAsync(Bytes[done..], cancel);
-            done += read > 0 ? read : throw Failure("gave less than the stripe has");
+            done += read > 0 ? read : throw Failure("returned an incomplete stripe");
             _remoteAt += read;
         }
         if (!readsOn)

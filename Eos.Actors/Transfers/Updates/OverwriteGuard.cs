@@ -15,7 +15,7 @@ internal static class OverwriteGuard
         if (Forbids(gate.Disk, write))
             throw new EosException(
                 Errno.TryAgain,
-                $"filesystem {gate.Id} has other bytes under file id {write.File}: see 'eos ns salvage'"
+                $"filesystem {gate.Id} holds different data under file id {write.File}: see 'eos ns salvage'"
             );
     }
 

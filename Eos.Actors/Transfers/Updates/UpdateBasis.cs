@@ -39,7 +39,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
             var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
             await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
             if (to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value))
-                throw new EosException(Errno.TryAgain, $"the repair of file {capability.File} is not accepted yet");
+                throw new EosException(Errno.TryAgain, $"the repaired copy of file {capability.File} has not been accepted by its directory yet");
             record = await ExamineAsync(cancel);
         }
         Holes = record.Blocks?.Holes ?? BlockHoles.None;
@@ -77,12 +77,12 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         using var stored = disk.Open(capability.File, capability.Updates!.Value);
         var record = stored.Record; // Loads the whole record, so that damage is detected now.
         if ((ulong)stored.Length != record.Size)
-            throw new DiskFault(Errno.InputOutput, $"file {record.File} has another length than was stored");
+            throw new DiskFault(Errno.InputOutput, $"the length of file {record.File} on disk differs from its stored size");
         if (record.Blocks is not null)
             return record;
         var (sum, blocks) = await BlockSums.ReadAsync(stored, to.Gate.Meter, new Pacer(0, default), cancel);
         if (sum != record.Checksum)
-            throw new DiskFault(Errno.InputOutput, $"file {record.File} has other bytes than were stored");
+            throw new DiskFault(Errno.InputOutput, $"the data of file {record.File} on disk does not match its stored checksum");
         disk.Rewrite(record with { Blocks = blocks });
         return record;
     }

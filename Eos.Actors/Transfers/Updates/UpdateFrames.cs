@@ -82,7 +82,7 @@ public static class UpdateFrames
             if (!read.IsCompleted)
                 continue;
             if (left > 0 || !bytes.IsEmpty)
-                throw new EosException(Errno.Invalid, "the changes end in the middle of one");
+                throw new EosException(Errno.Invalid, "the update stream ends in the middle of a change");
             return;
         }
     }
@@ -95,7 +95,7 @@ public static class UpdateFrames
         var length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);
         return offset >= 0 && length >= NewLength
             ? (offset, length)
-            : throw new EosException(Errno.Invalid, $"no change of a file: {length} bytes at {offset}");
+            : throw new EosException(Errno.Invalid, $"invalid change in the update stream: {length} bytes at offset {offset}");
     }
 
     /// <summary>Returns the complete frame that sets the file size.</summary>

@@ -59,9 +59,9 @@ internal static class AclCommand
                 var ofSys = parsed.GetValue(sys);
                 var ofUser = parsed.GetValue(user);
                 if (ofSys && ofUser)
-                    throw new EosException(Errno.Invalid, "either --sys or --user");
+                    throw new EosException(Errno.Invalid, "--sys and --user cannot be combined");
                 if (parsed.GetValue(list) != (typed.Length == 1))
-                    throw new EosException(Errno.Invalid, "acl needs a rule and a path, and with -l a path alone");
+                    throw new EosException(Errno.Invalid, "acl needs a rule and a path, or only a path with -l");
                 bool? which =
                     ofSys ? false
                     : ofUser ? true
@@ -85,7 +85,7 @@ internal static class AclCommand
     }
 
     private static uint? Place(uint? typed) =>
-        typed != 0 ? typed : throw new EosException(Errno.Invalid, "places are counted from 1");
+        typed != 0 ? typed : throw new EosException(Errno.Invalid, "--position must be at least 1");
 
     private static async Task ListAsync(Session session, string path, bool? ofUser, CancellationToken cancel)
     {
@@ -93,7 +93,7 @@ internal static class AclCommand
         var sys = ofUser == true ? "" : acl.Sys;
         var user = ofUser == false ? "" : acl.User;
         if (sys.Length + user.Length == 0)
-            throw new EosException(Errno.NoData, $"{path} has no rules of access");
+            throw new EosException(Errno.NoData, $"{path} has no ACL entries");
         if (sys.Length > 0)
             await WriteAsync("# sys.acl", sys, user.Length > 0);
         if (user.Length > 0)

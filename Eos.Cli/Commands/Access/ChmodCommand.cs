@@ -47,5 +47,5 @@ internal static class ChmodCommand
     public static uint Bits(string typed) =>
         typed.Length is > 0 and <= 4 && typed.All(c => c is >= '0' and <= '7')
             ? Convert.ToUInt32(typed, 8)
-            : throw new EosException(Errno.Invalid, $"'{typed}' is no octal mode");
+            : throw new EosException(Errno.Invalid, $"'{typed}' is not an octal mode");
 }

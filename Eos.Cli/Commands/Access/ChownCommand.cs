@@ -58,6 +58,6 @@ internal static class ChownCommand
             [{ Length: > 0 } user] => (user, ""),
             [{ Length: > 0 } user, { Length: > 0 } group] => (user, group),
             ["", { Length: > 0 } group] => ("", group),
-            _ => throw new EosException(Errno.Invalid, $"'{typed}' is no owner: user, user:group and :group are"),
+            _ => throw new EosException(Errno.Invalid, $"'{typed}' is not a valid owner; use user, user:group or :group"),
         };
 }

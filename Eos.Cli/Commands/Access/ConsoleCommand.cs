@@ -41,7 +41,7 @@ internal static class ConsoleCommand
         var records = (await client.AdministerAsync("console", "link", [], cancel: cancel)).Records;
         var page = chosen
             ?? FindConsole(records)?.ValueOf("console")
-            ?? throw new EosException(Errno.NoEntry, "no node says where its console is: name one with --url");
+            ?? throw new EosException(Errno.NoEntry, "no node reports a console address; specify one with --url");
         return $"{page}#login={records[0].ValueOf("code")}";
     }
 
@@ -54,5 +54,5 @@ internal static class ConsoleCommand
     private static string PageAt(string given) =>
         Uri.TryCreate(given, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? new Uri(url, "/console/").AbsoluteUri
-            : throw new EosException(Errno.Invalid, $"'{given}' is not http://host:port or https://host:port");
+            : throw new EosException(Errno.Invalid, $"invalid URL '{given}'; use http://host:port or https://host:port");
 }

@@ -23,7 +23,7 @@ internal static class LoginCommand
         var user = new Option<string>("--user") { Description = "The user name.", HelpName = "name" };
         var sso = new Option<bool>("--sso")
         {
-            Description = "Use single sign-on. It is the default without --user, if the instance has it.",
+            Description = "Use single sign-on (the default without --user, if the instance supports it).",
         };
         var command = new Command(
             "login",
@@ -88,7 +88,7 @@ internal static class LoginCommand
                 catch (EosException failure)
                 {
                     session.Terminal.Error.WriteLine(
-                        $"warning: the login is deleted here, but was not revoked: {failure.Message}"
+                        $"warning: the login was deleted locally, but could not be revoked: {failure.Message}"
                     );
                 }
                 SavedLogin.Delete();
@@ -103,9 +103,9 @@ internal static class LoginCommand
     {
         var text = typed.Contains("://", StringComparison.Ordinal) ? typed.Trim() : $"https://{typed}";
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            throw new EosException(Errno.Invalid, "give an invitation link, or an address such as https://host:8443");
+            throw new EosException(Errno.Invalid, "invalid URL; specify an invitation link, or an address such as https://host:8443");
         if (url.Scheme == Uri.UriSchemeHttp && !url.IsLoopback)
-            throw new EosException(Errno.Invalid, "a login to another machine needs https://");
+            throw new EosException(Errno.Invalid, "logging in to a remote host requires https://");
 
         var fields = HttpUtility.ParseQueryString(url.Fragment.TrimStart('#'));
         var node =
@@ -145,8 +145,8 @@ internal static class LoginCommand
         }
 
         var password = Prompt(session, "Choose a password: ", isSecret: true);
-        if (session.Terminal.InputIsTerminal && Prompt(session, "Repeat it: ", isSecret: true) != password)
-            throw new EosException(Errno.Invalid, "the passwords differ");
+        if (session.Terminal.InputIsTerminal && Prompt(session, "Repeat the password: ", isSecret: true) != password)
+            throw new EosException(Errno.Invalid, "the passwords do not match");
         request["password"] = password;
         return request;
     }
@@ -180,7 +180,7 @@ internal static class LoginCommand
         if (!session.Terminal.InputIsTerminal)
             return isSecret
                 ? ReadLine(session.Terminal.RawInput)
-                : throw new EosException(Errno.Invalid, "without a terminal, login needs --user");
+                : throw new EosException(Errno.Invalid, "login requires --user when standard input is not a terminal");
         session.Terminal.Error.Write(question);
         if (!isSecret)
             return Console.ReadLine()?.Trim() ?? "";
@@ -204,6 +204,6 @@ internal static class LoginCommand
     private static string ReadLine(Stream input)
     {
         using var reader = new StreamReader(input, leaveOpen: true);
-        return reader.ReadLine() ?? throw new EosException(Errno.Invalid, "standard input has no password");
+        return reader.ReadLine() ?? throw new EosException(Errno.Invalid, "no password was provided on standard input");
     }
 }

@@ -11,7 +11,7 @@ internal static class PermissionsCommand
         var path = new Argument<string>("path");
         var dryRun = new Option<bool>("--dry-run") { Description = "Only list whose access would change." };
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
-        var posix = new Command("posix", "List whose access would change, then give a tree POSIX permissions.")
+        var posix = new Command("posix", "List whose access would change, then switch a tree to POSIX permissions.")
         {
             path,
             dryRun,
@@ -32,7 +32,7 @@ internal static class PermissionsCommand
                 if (!changes.Records.IsEmpty && !parsed.GetValue(yes))
                     Confirmation.Ask(
                         session,
-                        $"the switch of {top}",
+                        $"switching {top} to POSIX permissions",
                         "Switch to POSIX permissions? Type yes => ",
                         "yes",
                         "--yes"

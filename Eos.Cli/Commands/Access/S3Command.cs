@@ -34,7 +34,7 @@ internal static class S3Command
         };
         var bucket = new Option<string>("--bucket") { Description = "Limit the key to this bucket." };
         var prefix = new Option<string>("--prefix") { Description = "Limit the key to this prefix in the bucket." };
-        var readOnly = new Option<bool>("--read-only") { Description = "Allow no changes with the key." };
+        var readOnly = new Option<bool>("--read-only") { Description = "Make the key read-only." };
         var expires = new Option<string>("--expires") { Description = Expiry.Description };
         var command = new Command("add", "Create an access key and print it as environment variables for AWS clients.")
         {

@@ -35,7 +35,7 @@ internal static class UserCommand
             Reports.Verb(session, "user", "show", "Show a user.", [OptionalUser()]),
             Reports.Verb(session, "user", "disable", "Refuse all credentials of a user.", [User()]),
             Reports.Verb(session, "user", "enable", "Accept the credentials of a disabled user again.", [User()]),
-            Reports.Verb(session, "user", "rm", "Remove a user and all credentials. The files stay.", [User()]),
+            Reports.Verb(session, "user", "rm", "Remove a user and all of the user's credentials. The files are kept.", [User()]),
             Reports.Verb(
                 session,
                 "user",
@@ -87,7 +87,7 @@ internal static class UserCommand
                 "Remove users from a team.",
                 [TeamName(), Members(ArgumentArity.OneOrMore)]
             ),
-            Reports.Verb(session, "team", "rm", "Remove a team. Its directory stays.", [TeamName()]),
+            Reports.Verb(session, "team", "rm", "Remove a team. Its directory is kept.", [TeamName()]),
         };
 
     private static Command Inviting(Session session, string verb, string description, Option[] flags)
@@ -107,7 +107,7 @@ internal static class UserCommand
                     users.Length > 1
                     && options.Find(option => option.Key is "uid" or "home" or "email").Key is { } single
                 )
-                    throw new EosException(Errno.Invalid, $"--{single} is for one user");
+                    throw new EosException(Errno.Invalid, $"--{single} can be used with only one user");
 
                 var rows = new List<Pairs>();
                 try
@@ -157,7 +157,7 @@ internal static class UserCommand
         new("--reuse-name") { Description = "Allow the name of a removed user or team." };
 
     private static Option<string> Email() =>
-        Value("--email", "The address by which single sign-on finds the user.", "address");
+        Value("--email", "The email address that identifies the user in single sign-on.", "address");
 
     private static Option<string> Value(string name, string description, string value) =>
         new(name) { Description = description, HelpName = value };

@@ -244,7 +244,7 @@ internal static class AttrCommand
             ? AttributesOf(coded)
             : throw new EosException(
                 Errno.NotSupported,
-                $"default={value} is not supported: replica, {CodedLayout.Names} are"
+                $"default={value} is not supported; use one of replica, {CodedLayout.Names}"
             );
     }
 

@@ -92,14 +92,14 @@ internal static class CpCommand
                 var target = all[^1];
                 var quiet = parsed.GetValue(silent) || session.Options.Silent;
                 if (parsed.GetValue(jobs) is < 1 or > 256)
-                    throw new EosException(Errno.Invalid, "--jobs must be 1 to 256");
+                    throw new EosException(Errno.Invalid, "--jobs must be between 1 and 256");
 
                 if (parsed.GetValue(streams) is < 1 or > 64)
-                    throw new EosException(Errno.Invalid, "--streams must be 1 to 64");
+                    throw new EosException(Errno.Invalid, "--streams must be between 1 and 64");
                 if (parsed.GetValue(rate) is <= 0 or double.NaN or double.PositiveInfinity)
                     throw new EosException(Errno.Invalid, "--rate must be above 0 MB/s");
                 if (parsed.GetValue(append) && parsed.GetValue(keep))
-                    throw new EosException(Errno.Invalid, "-a changes what is there and -k does not");
+                    throw new EosException(Errno.Invalid, "-a (append) and -k (do not overwrite) cannot be combined");
 
                 sources = await Sources.ExpandAsync(session.Client, sources, cancel);
                 if (parsed.GetValue(parents))

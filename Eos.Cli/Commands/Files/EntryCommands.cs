@@ -135,13 +135,13 @@ internal static class EntryCommands
                     "+" => PlaceTag.Add,
                     "-" => PlaceTag.Remove,
                     "~" => PlaceTag.Unlink,
-                    _ => throw new EosException(Errno.Invalid, $"'{typed}' is none of +fsid, -fsid, ~fsid"),
+                    _ => throw new EosException(Errno.Invalid, $"'{typed}' is not a valid location; use +fsid, -fsid or ~fsid"),
                 };
                 if (
                     !uint.TryParse(typed.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var fs)
                     || fs == 0
                 )
-                    throw new EosException(Errno.Invalid, $"'{typed[1..]}' is no number of a filesystem");
+                    throw new EosException(Errno.Invalid, $"'{typed[1..]}' is not a valid filesystem id");
                 await session.Client.TagAsync(target, new FsId(fs), tag, cancel);
                 session.Out.WriteLine(
                     tag == PlaceTag.Add

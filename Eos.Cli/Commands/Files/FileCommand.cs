@@ -132,7 +132,7 @@ internal static class FileCommand
         }
         if (why is not null)
             session.Terminal.Error.WriteLine(
-                $"info: a replica may lie in a pack, and not at its path: {PlainText.Name(why)}"
+                $"info: a replica may be stored in a pack instead of at the path shown: {PlainText.Name(why)}"
             );
         return seen;
     }
@@ -160,7 +160,7 @@ internal static class FileCommand
                 );
                 break;
             default:
-                throw new EosException(Errno.BadMessage, $"unexpected answer {found.GetType().Name}");
+                throw new EosException(Errno.BadMessage, $"unexpected response {found.GetType().Name}");
         }
     }
 }

@@ -46,9 +46,9 @@ internal static class FileShareCommand
                 var life =
                     LongSpan.Parse(text) is { } span && span > TimeSpan.Zero
                         ? span
-                        : throw new EosException(Errno.Invalid, $"'{text}' is no lifetime");
+                        : throw new EosException(Errno.Invalid, $"'{text}' is not a valid lifetime; use a value such as 12h or 28d");
                 if (life > LongestLife && session.Options.Claim.Uid != 0)
-                    throw new EosException(Errno.Invalid, $"file share: {text} is more than 90 days");
+                    throw new EosException(Errno.Invalid, $"file share: the lifetime {text} exceeds the limit of 90 days");
                 var info = await session.Client.InfoAsync(target, cancel);
                 if (info is not Gateway.GatewayProtocol.FileInformation file)
                     throw new EosException(Errno.IsADirectory, $"{target} is a directory");
@@ -77,7 +77,7 @@ internal static class FileShareCommand
     }
 
     private static string Assert(string? token) =>
-        token ?? throw new EosException(Errno.BadMessage, "the answer has no token");
+        token ?? throw new EosException(Errno.BadMessage, "the response does not contain a token");
 
     /// <summary>Returns the host of the first endpoint, with the default value of <c>eos.http.mgm-port</c>.</summary>
     private static string DefaultEndpoint(Session session)

@@ -119,7 +119,7 @@ internal static class ReplicaCommands
                 if (corrects != 0 && parsed.GetValue(resync))
                     throw new EosException(
                         Errno.Invalid,
-                        "file verify: -resync reads no bytes that could be committed"
+                        "file verify: -resync reads no data, so it cannot be combined with the -commit options"
                     );
                 var only = parsed.GetValue(fs) is { } id ? new FsId(id) : default(FsId?);
                 Print(
@@ -188,7 +188,7 @@ internal static class ReplicaCommands
                     hex is null ? null
                     : uint.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
                         ? new LayoutId(id)
-                    : throw new EosException(Errno.Invalid, $"'{hex}' is no layout id");
+                    : throw new EosException(Errno.Invalid, $"'{hex}' is not a hexadecimal layout id");
                 ChecksumType? sum =
                     name is null ? null
                     : ChecksumNames.TryParse(name, out var known) ? known
@@ -234,7 +234,7 @@ internal static class ReplicaCommands
                 if (differs)
                     throw new EosException(
                         Errno.Fault,
-                        $"{target}: {states.Length - wrong} of {wanted} replicas are as they should be"
+                        $"{target}: {states.Length - wrong} of {wanted} replicas match the namespace"
                     );
                 return 0;
             }
@@ -324,7 +324,7 @@ internal static class ReplicaCommands
             if (text is null)
                 return All;
             if (!text.StartsWith('%'))
-                throw new EosException(Errno.Invalid, $"'{text}' are no tags: %size%checksum%nrep");
+                throw new EosException(Errno.Invalid, $"'{text}' is not a list of tags such as %size%checksum%nrep");
             var args = text.Split('%', StringSplitOptions.RemoveEmptyEntries);
             if (
                 args.FirstOrDefault(w =>
@@ -332,7 +332,7 @@ internal static class ReplicaCommands
                 ) is
                 { } unknown
             )
-                throw new EosException(Errno.Invalid, $"there is no tag %{unknown}");
+                throw new EosException(Errno.Invalid, $"unknown tag %{unknown}");
             var isAll = !args.Any(w => w is "size" or "checksum" or "nrep");
             return new(
                 isAll || args.Contains("size"),

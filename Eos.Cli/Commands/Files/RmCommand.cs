@@ -133,6 +133,6 @@ internal static class RmCommand
         var question =
             $"Do you really want to delete ALL files starting at {path} ?\n"
             + $"Confirm the deletion by typing => {code}\n                               => ";
-        Confirmation.Ask(session, $"the deletion of all below {path}", question, code, "--no-confirmation");
+        Confirmation.Ask(session, $"deleting everything under {path}", question, code, "--no-confirmation");
     }
 }

@@ -11,32 +11,31 @@ namespace Eos.Cli.Commands;
 internal static class SyncCommand
 {
     private const string Description =
-        "Make a directory tree equal to another: between this machine and Eos, or from S3 or XRootD into Eos. "
-        + "Only differences are copied, with their properties. To resume, run it again.";
+        "Make a directory tree match another: between this machine and Eos, or from S3 or XRootD into Eos. Only differences are copied, with their metadata. To resume, run the command again.";
 
     public static Command Build(Session session)
     {
         var source = new Argument<string>("source")
         {
-            Description = "A local directory, one under /eos/, s3://BUCKET/PREFIX or root://HOST//PATH.",
+            Description = "A local directory, a directory under /eos/, s3://BUCKET/PREFIX or root://HOST//PATH.",
         };
-        var target = new Argument<string>("target") { Description = "It is created if it is missing." };
-        var delete = new Option<bool>("--delete") { Description = "Remove what the source does not have." };
+        var target = new Argument<string>("target") { Description = "The target directory. It is created if it is missing." };
+        var delete = new Option<bool>("--delete") { Description = "Remove entries that do not exist in the source." };
         var checksum = new Option<bool>("--checksum")
         {
             Description = "Compare files by checksum instead of modification time.",
         };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only list the differences." };
         var verbose = new Option<bool>("--verbose", "-v") { Description = "List each change." };
-        var widen = new Option<bool>("--widen") { Description = "Also copy what more users could then access." };
+        var widen = new Option<bool>("--widen") { Description = "Also copy entries that more users could access in the target than in the source." };
         var map = new Option<string>("--map")
         {
-            Description = "Map ids by lines such as 'user 1000 5001' and 'group 100 500'.",
+            Description = "Map user and group ids using a file with lines such as 'user 1000 5001' and 'group 100 500'.",
             HelpName = "file",
         };
         var jobs = new Option<int>("--jobs")
         {
-            Description = "The number of files to copy in parallel, or four times as many small ones.",
+            Description = "The number of files to copy in parallel. The limit for small files is four times as high.",
             DefaultValueFactory = _ => 32,
             HelpName = "n",
         };
@@ -47,7 +46,7 @@ internal static class SyncCommand
         };
         var owner = new Option<string>("--owner")
         {
-            Description = "The owner of what comes from S3 or XRootD. Only root names one.",
+            Description = "The owner of entries copied from S3 or XRootD (root only).",
             HelpName = "uid:gid",
         };
         var command = new Command("sync", Description)
@@ -85,14 +84,14 @@ internal static class SyncCommand
                 )
                     throw new EosException(
                         Errno.Invalid,
-                        "one directory must be local, and one under /eos/, without a query"
+                        "one directory must be local and the other under /eos/, and neither may have a query string"
                     );
                 if (!isForeign && (parsed.GetValue(owner) ?? parsed.GetValue(endpoint)) is not null)
-                    throw new EosException(Errno.Invalid, "--owner and --endpoint are for S3 and XRootD sources");
+                    throw new EosException(Errno.Invalid, "--owner and --endpoint apply only to S3 and XRootD sources");
                 if (!OperatingSystem.IsLinux())
-                    throw new EosException(Errno.NotSupported, "sync needs Linux");
+                    throw new EosException(Errno.NotSupported, "sync is supported only on Linux");
                 if (parsed.GetValue(jobs) is < 1 or > 256)
-                    throw new EosException(Errno.Invalid, "--jobs must be 1 to 256");
+                    throw new EosException(Errno.Invalid, "--jobs must be between 1 and 256");
 
                 var options = new SyncOptions(parsed.GetValue(jobs), OwnerMap.Parse(ReadLines(parsed.GetValue(map))))
                 {
@@ -134,14 +133,14 @@ internal static class SyncCommand
         given?.Split(':') switch
         {
             null => creator ?? default,
-            _ when creator is not null => throw new EosException(Errno.NotPermitted, "only root names an owner"),
+            _ when creator is not null => throw new EosException(Errno.NotPermitted, "only root can use --owner"),
             [var user, var group]
                 when uint.TryParse(user, NumberStyles.None, CultureInfo.InvariantCulture, out var uid)
                     && uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var gid) => new(
                 uid,
                 gid
             ),
-            _ => throw new EosException(Errno.Invalid, "--owner takes two numbers, such as 1000:100"),
+            _ => throw new EosException(Errno.Invalid, "--owner must be a numeric uid:gid, such as 1000:100"),
         };
 
     private static string[] ReadLines(string? file)
@@ -181,7 +180,7 @@ internal static class SyncCommand
         }
 
         if (top.Path.Length == 0)
-            throw new EosException(Errno.NoEntry, "a path is empty");
+            throw new EosException(Errno.NoEntry, "the path must not be empty");
         var path = Path.GetFullPath(top.Path);
         name = Directory.Exists(path) ? "." : Path.GetFileName(path);
         return LocalDirectory.Open(name == "." ? path : Path.GetDirectoryName(path)!);

@@ -30,7 +30,7 @@ internal static class VersionsCommand
             async (parsed, cancel) =>
             {
                 if (parsed.GetValue(keep) is <= 0)
-                    throw new EosException(Errno.Invalid, "at least one version must stay");
+                    throw new EosException(Errno.Invalid, "the number of versions to keep must be at least 1");
                 if (
                     await session.Client.InfoAsync(session.Path(parsed.GetValue(path)!), cancel)
                     is not FileInformation file

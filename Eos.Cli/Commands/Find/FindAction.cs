@@ -59,7 +59,7 @@ internal sealed class FindAction
                     && keep >= -1 => PurgeVersionsAsync(session, path, query, number, cancel),
             var other => throw new EosException(
                 Errno.Invalid,
-                $"--purge {other}: a number of versions (0: all go, -1: as the directory says) or atomic"
+                $"--purge {other}: expected atomic or the number of versions to keep (0 removes all, -1 uses the directory's setting)"
             ),
         };
 

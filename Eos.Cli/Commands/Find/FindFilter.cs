@@ -143,7 +143,7 @@ internal sealed class FindFilter
             value =
                 digit is >= '0' and <= '7' && value < 0x200
                     ? (value << 3) | (uint)(digit - '0')
-                    : throw new EosException(Errno.Invalid, $"'{typed}' is no octal mode");
+                    : throw new EosException(Errno.Invalid, $"'{typed}' is not an octal mode");
         return value;
     }
 

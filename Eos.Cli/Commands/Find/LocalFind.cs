@@ -18,7 +18,7 @@ internal static class LocalFind
             query is null
             || query with { Files = true, Directories = true, Name = "", MaxDepth = null } != FindQuery.Everything
         )
-            throw new EosException(Errno.Invalid, "find file:… knows -f, -d, --name, --maxdepth and --count only");
+            throw new EosException(Errno.Invalid, "find file:… supports only -f, -d, --name, --maxdepth and --count");
         var path = typed[5..];
         if (path.StartsWith("//", StringComparison.Ordinal))
             path = path[2..];
@@ -101,7 +101,7 @@ internal static class LocalFind
             }
             catch (Exception wrong) when (wrong is ArgumentException or NotSupportedException)
             {
-                throw new EosException(Errno.Invalid, $"'{typed}' is no regular expression: {wrong.Message}");
+                throw new EosException(Errno.Invalid, $"'{typed}' is not a valid regular expression: {wrong.Message}");
             }
         }
     }

@@ -54,7 +54,7 @@ internal static class FusexCommand
                 }
                 catch (EosException none) when (none.Why == Errno.NoData)
                 {
-                    throw new EosException(Errno.NoData, $"{path}: no mount has a lock on it");
+                    throw new EosException(Errno.NoData, $"{path}: no mount holds a lock on the file");
                 }
 
                 session.Out.WriteLine($"success: dropped the locks on {path}");

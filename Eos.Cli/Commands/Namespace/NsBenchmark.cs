@@ -35,7 +35,7 @@ internal static class NsBenchmark
                 if (width is < 1 or > 1024 || deep < 1 || wide < 1 || (long)width * deep * wide > 10_000_000)
                     throw new EosException(
                         Errno.Invalid,
-                        "ns benchmark takes 1 to 1024 threads, directories and files, 10000000 entries at most"
+                        "ns benchmark needs 1 to 1024 threads, at least one directory and one file, and at most 10000000 files in total"
                     );
                 var instance = (await session.Client.VersionAsync(cancel)).Instance["eos".Length..];
                 var root = $"/eos/{instance}/.benchmark.{Environment.ProcessId}";

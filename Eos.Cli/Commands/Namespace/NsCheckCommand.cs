@@ -64,7 +64,7 @@ internal static class NsCheckCommand
                 var range = parsed.GetValue(slots) ?? SlotsOf(named);
                 var first = range.Length == 0 ? "" : $"{range}@";
                 if (named.Length > 0 && range != SlotsOf(named))
-                    throw new EosException(Errno.Invalid, "the position is not one of these slots");
+                    throw new EosException(Errno.Invalid, "the --after position does not belong to the --slots range");
 
                 var interval = parsed.GetValue(storeEvery) is { } seconds
                     ? TimeSpan.FromSeconds(seconds)
@@ -106,7 +106,7 @@ internal static class NsCheckCommand
             out var percent
         );
         if (!isNumber || percent is not (> 0 and <= 100))
-            throw new EosException(Errno.Invalid, "--sample is a percentage above 0 and up to 100");
+            throw new EosException(Errno.Invalid, "--sample must be a percentage greater than 0 and at most 100");
 
         var range = CheckSample.Choose(percent, (uint)Guid.NewGuid().GetHashCode());
         session.Terminal.Error.WriteLine(
@@ -145,12 +145,11 @@ internal static class NsCheckCommand
         var after = named.Length > 0 ? named : earlier.At;
         if (earlier.At.Length > 0)
             session.Terminal.Error.WriteLine(
-                $"info: an interrupted check goes on after {earlier.Files} files; --restart begins at the root"
+                $"info: resuming an interrupted check after {earlier.Files} files; use --restart to start from the root"
             );
         if (stored.Other is { } other && named.Length == 0)
             session.Terminal.Error.WriteLine(
-                $"info: another check is running (process {other.Pid} on {PlainText.Name(other.Host)}); "
-                    + "this one begins anew"
+                $"info: another check is running (process {other.Pid} on {PlainText.Name(other.Host)}); this check starts from the beginning"
             );
         foreach (var difference in earlier.Differences)
             print(difference);
@@ -165,7 +164,7 @@ internal static class NsCheckCommand
             await stored.RemoveAsync(cancel);
             if (unsettled > 0)
                 session.Terminal.Error.WriteLine(
-                    $"info: the totals of {unsettled} directories are still on their way, such as {PlainText.Name(example)}"
+                    $"info: the totals of {unsettled} directories are still being updated, such as {PlainText.Name(example)}"
                 );
             return done with
             {
@@ -182,7 +181,7 @@ internal static class NsCheckCommand
             progress.Clear();
             await stored.ReleaseAsync();
             var quoted = after.Replace("'", @"'\''", StringComparison.Ordinal);
-            session.Terminal.Error.WriteLine($"info: to go on, run: eos ns check --after '{PlainText.Name(quoted)}'");
+            session.Terminal.Error.WriteLine($"info: to resume, run: eos ns check --after '{PlainText.Name(quoted)}'");
             throw;
         }
 

@@ -30,7 +30,7 @@ internal static class NsMasterCommand
                 if (args + (parsed.GetValue(node) is null ? 0 : 1) > 1)
                     throw new EosException(
                         Errno.Invalid,
-                        "ns master takes one of: a node, --log, --log-clear, --enable, --disable"
+                        "ns master accepts only one of: a node, --log, --log-clear, --enable, --disable"
                     );
                 if (parsed.GetValue(node) is { } to)
                 {

@@ -50,7 +50,7 @@ internal static class TestCommand
                 var n = parsed.GetValue(count);
                 var form = printing.Form(parsed, session);
                 if (n is < 1 or > 1_000_000)
-                    throw new EosException(Errno.Invalid, "test: N must be 1 to 1000000");
+                    throw new EosException(Errno.Invalid, "test: N must be between 1 and 1000000");
                 var top = session.Path("test");
                 if (arg == "mkdir")
                     await session.Client.MakeDirectoryAsync(top, parents: true, cancel: cancel);

@@ -23,25 +23,25 @@ internal static class MirrorCommand
             Linking(
                 session,
                 "add",
-                "Make an empty directory follow a tree of another instance. It is created if it is missing."
+                "Make an empty directory mirror a tree of another instance. The directory is created if it is missing."
             ),
             Status(session),
             Verify(session),
             Simple(session, "pause", "Stop copying until 'resume'."),
-            Simple(session, "resume", "Go on copying."),
+            Simple(session, "resume", "Resume copying."),
             Simple(session, "demote", "Make a tree read-only, so that its mirror can take over."),
             Promote(session),
             Linking(
                 session,
                 "follow",
-                "Become the mirror of the other site. What only this one has is kept as conflicts."
+                "Become the mirror of the other site. Changes that exist only at this site are kept as conflicts."
             ),
             Linking(
                 session,
                 "peer",
-                "Store or change the other site. A source then demotes itself after a forced failover."
+                "Set or change the peer site. A source with a peer demotes itself after a forced failover."
             ),
-            Simple(session, "rm", "Forget the other site. A mirror stays read-only until 'promote --force'."),
+            Simple(session, "rm", "Remove the link to the other site. A mirror stays read-only until 'promote --force'."),
         };
 
     private static Command Simple(Session session, string verb, string description) =>
@@ -61,24 +61,24 @@ internal static class MirrorCommand
         var directory = TreeCommand.Directory();
         var source = new Argument<string?>("source")
         {
-            Description = "The top of the tree at the other site.",
+            Description = "The root directory of the tree at the other site.",
             Arity = verb == "add" ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne,
         };
         var from = new Option<string>("--from")
         {
-            Description = "The other site's HTTP endpoints, with commas between.",
+            Description = "A comma-separated list of the other site's HTTP endpoints.",
             HelpName = "urls",
             Required = verb == "add",
         };
         var token = new Option<string>("--token-file")
         {
-            Description = "A token of the other site that reads its tree.",
+            Description = "A file with a token from the other site that grants read access to its tree.",
             HelpName = "file",
             Required = verb == "add",
         };
         var authority = new Option<string>("--authority")
         {
-            Description = "The other site's certificate authority, in PEM.",
+            Description = "A PEM file with the certificate of the other site's certificate authority.",
             HelpName = "file",
         };
         var command = new Command(verb, description) { directory, source, from, token, authority };
@@ -134,7 +134,7 @@ internal static class MirrorCommand
     private static Command Verify(Session session)
     {
         var directory = TreeCommand.Directory();
-        var command = new Command("verify", "Compare the whole tree with its source, and repair what differs.")
+        var command = new Command("verify", "Compare the whole tree with its source, and repair the differences.")
         {
             directory,
         };
@@ -155,7 +155,7 @@ internal static class MirrorCommand
                 if (status.ValueOf("state") is not ("in-sync" or "behind"))
                     throw new EosException(
                         Errno.TryAgain,
-                        $"{path[0]}: the mirror is {status.ValueOf("state")}: see 'eos mirror status'"
+                        $"{path[0]}: the mirror is {status.ValueOf("state")}; see 'eos mirror status'"
                     );
                 session.Out.WriteLine($"success: {status.ValueOf("differences")} differences were repaired");
                 return 0;
@@ -169,9 +169,9 @@ internal static class MirrorCommand
         var directory = TreeCommand.Directory();
         var force = new Option<bool>("--force")
         {
-            Description = "Do not wait for the source. Changes that have not arrived are missing.",
+            Description = "Do not wait for the source. The mirror will lack any changes that have not been copied yet.",
         };
-        var command = new Command("promote", "Let a mirror take writes, once it has all changes of its demoted source.")
+        var command = new Command("promote", "Make a mirror writable once it has all changes from its demoted source.")
         {
             directory,
             force,
@@ -217,7 +217,7 @@ internal static class MirrorCommand
         }
         catch (CryptographicException)
         {
-            throw new EosException(Errno.Invalid, "--authority: the file has no certificate in PEM");
+            throw new EosException(Errno.Invalid, "--authority: the file has no PEM certificate");
         }
     }
 
@@ -233,7 +233,7 @@ internal static class MirrorCommand
             var length = reader.ReadBlock(text);
             return length <= MaxCredentialBytes
                 ? new string(text, 0, length).Trim()
-                : throw new EosException(Errno.FileTooLarge, $"{file}: is too long for a credential");
+                : throw new EosException(Errno.FileTooLarge, $"{file}: the file is too large for a credential (max {MaxCredentialBytes >> 10} KiB)");
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -6,7 +6,7 @@ namespace Eos.Cli.Commands;
 internal static class SiteCommand
 {
     public static Command Build(Session session) =>
-        new("site", "Manage the sites of the instance, which are the first parts of its nodes' geotags.")
+        new("site", "Manage the sites of the instance. A node's site is the first part of its geotag.")
         {
             Reports.Verb(session, "site", "ls", "List the sites with their nodes and voters."),
             Reports.Verb(
@@ -14,7 +14,7 @@ internal static class SiteCommand
                 "site",
                 "home",
                 "Choose the site of the Raft leader, the master and the directories.",
-                [new Argument<string>("site") { Description = "A site, auto for the one with most voters, or none." }]
+                [new Argument<string>("site") { Description = "A site name, auto for the site with the most voters, or none." }]
             ),
         };
 }

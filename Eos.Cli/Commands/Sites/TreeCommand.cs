@@ -13,7 +13,7 @@ internal static class TreeCommand
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    public static Argument<string> Directory() => new("directory") { Description = "The top of the tree." };
+    public static Argument<string> Directory() => new("directory") { Description = "The root directory of the tree." };
 
     public static Argument<string?> OptionalDirectory() =>
         new("directory") { Description = "Show only this tree.", Arity = ArgumentArity.ZeroOrOne };
@@ -21,10 +21,10 @@ internal static class TreeCommand
     public static Command Build(Session session)
     {
         var directory = Directory();
-        var add = new Command("add", "Record the changes below a directory. Renames across its border then give EXDEV.")
+        var add = new Command("add", "Record the changes below a directory. Renames into or out of the tree then fail with EXDEV.")
         {
             directory,
-            new Option<bool>("--feed") { Description = "Keep a change feed, which is the default." },
+            new Option<bool>("--feed") { Description = "Keep a change feed (the default)." },
         };
         add.SetAction(
             async (parsed, cancel) =>
@@ -38,7 +38,7 @@ internal static class TreeCommand
         {
             add,
             Verb(session, "tree", "ls", "List the trees.", OptionalDirectory()),
-            Verb(session, "tree", "rm", "Stop recording, and delete the feed. The files stay.", Directory()),
+            Verb(session, "tree", "rm", "Stop recording changes and delete the feed. The files are kept.", Directory()),
         };
     }
 
@@ -50,7 +50,7 @@ internal static class TreeCommand
                 "webhook",
                 "add",
                 "Add a webhook, or change its URL.",
-                [WebhookName(), new Argument<string>("url") { Description = "Events are posted to it." }]
+                [WebhookName(), new Argument<string>("url") { Description = "The URL to which events are posted." }]
             ),
             Reports.Verb(session, "webhook", "ls", "List the webhooks and their ARNs."),
             Reports.Verb(session, "webhook", "rm", "Remove a webhook.", [WebhookName()]),
@@ -58,10 +58,10 @@ internal static class TreeCommand
 
     public static Command Changes(Session session)
     {
-        var directory = new Argument<string>("directory") { Description = "The top of a tree, or a directory in it." };
+        var directory = new Argument<string>("directory") { Description = "The root directory of a tree, or a directory in the tree." };
         var since = new Option<string>("--since")
         {
-            Description = "A cursor, or 'now'. The default is the oldest change that the feed has.",
+            Description = "A cursor, or 'now' (default: the oldest change in the feed).",
             HelpName = "cursor",
         };
         var follow = new Option<bool>("--follow", "-f") { Description = "Wait for further changes." };
@@ -162,7 +162,7 @@ internal static class TreeCommand
         return path;
     }
 
-    private static Argument<string> WebhookName() => new("name") { Description = "The name in its ARN." };
+    private static Argument<string> WebhookName() => new("name") { Description = "The name of the webhook, as used in its ARN." };
 
     private static string KindOf(TreeChange change) => $"{change.Kind}".ToLowerInvariant();
 

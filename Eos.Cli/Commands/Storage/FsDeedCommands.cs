@@ -178,6 +178,6 @@ internal static class FsDeedCommands
         var failures = Reports.Complain(session, report);
         return failures == 0
             ? 0
-            : throw new EosException(Errno.InputOutput, $"fs {verb}: {failures} files are as they were");
+            : throw new EosException(Errno.InputOutput, $"fs {verb} failed for {failures} files");
     }
 }

@@ -81,7 +81,7 @@ internal static class FsFilesCommands
                     ? 0
                     : throw new EosException(
                         Errno.Fault,
-                        $"{ghosts} files are gone that the index has on this filesystem"
+                        $"the index of this filesystem lists {ghosts} files that no longer exist"
                     );
             }
         );

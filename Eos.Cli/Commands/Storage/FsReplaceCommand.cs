@@ -88,7 +88,7 @@ internal static class FsReplaceCommand
         }
         throw now.Report.Health is { Error: not Errno.None } health
             ? new EosException(health.Error, health.Text)
-            : new EosException(Errno.NoNetwork, $"the node of filesystem {old.Id} does not answer");
+            : new EosException(Errno.NoNetwork, $"the node of filesystem {old.Id} does not respond");
     }
 
     private static async Task<FsView> FindAsync(Session session, FsId id, CancellationToken cancel) =>

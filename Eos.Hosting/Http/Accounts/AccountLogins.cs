@@ -108,13 +108,13 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
 
     private static VerifiedUser UserOf(AdminRecord? record) =>
         record is null
-            ? throw new EosException(Errno.TryAgain, "the user has changed meanwhile")
+            ? throw new EosException(Errno.TryAgain, "the user was changed during the request; try again")
             : new(record["name"]!, record["credential"]!, record["home"]!);
 
     private string Hash(string password) =>
         password.Length is >= MinLength and <= MaxLength
             ? _hasher.HashPassword("", password)
-            : throw new EosException(Errno.Invalid, $"a password has {MinLength} to {MaxLength} characters");
+            : throw new EosException(Errno.Invalid, $"a password must have {MinLength} to {MaxLength} characters");
 
     private Task<AdminRecord?> BeginAsync(
         HttpContext http,

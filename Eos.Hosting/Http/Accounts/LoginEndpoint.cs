@@ -49,7 +49,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
     private static async Task<LoginRequest> ReadAsync(HttpContext http)
     {
         if (!HttpCaller.IsPrivate(http))
-            throw new EosException(Errno.AccessDenied, "from another machine, logins count by TLS only: use https");
+            throw new EosException(Errno.AccessDenied, "logins from another machine require TLS: use https");
         try
         {
             return
@@ -65,7 +65,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         }
         catch (JsonException)
         {
-            throw new EosException(Errno.Invalid, "this path is for 'eos login'");
+            throw new EosException(Errno.Invalid, "invalid login request; this path is for 'eos login'");
         }
     }
 

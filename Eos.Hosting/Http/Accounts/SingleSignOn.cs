@@ -72,7 +72,7 @@ internal sealed class SingleSignOn : IDisposable
         await RunHandlerAsync(http, handler => handler.HandleRequestAsync());
         return http.Items[Scheme] is TicketReceivedContext { Principal: { } user } ticket
             ? (IdentityOf(user.FindFirstValue), ticket.Properties!.Items[InvitationItem] ?? "")
-            : throw Failed("the answer of the provider is not valid");
+            : throw Failed("the provider's response is not valid");
     }
 
     /// <summary>Starts the device flow and returns the provider's response, with the codes and URL.</summary>
@@ -80,7 +80,7 @@ internal sealed class SingleSignOn : IDisposable
         AskProviderAsync(async () =>
         {
             var endpoint = (await DiscoverAsync(cancel)).DeviceAuthorizationEndpoint
-                ?? throw Failed("the provider has no device flow");
+                ?? throw Failed("the provider does not support the device flow");
             var answer = await PostAsync(endpoint, [new("scope", string.Join(' ', _settings.Scopes))], cancel);
             return answer["device_code"] is null ? throw Failed($"{answer["error"]}") : answer;
         });
@@ -114,7 +114,7 @@ internal sealed class SingleSignOn : IDisposable
     }
 
     private static EosException Failed(string why) =>
-        new(Errno.AccessDenied, $"single sign-on has failed: {PlainText.OneLine(why)}");
+        new(Errno.AccessDenied, $"single sign-on failed: {PlainText.OneLine(why)}");
 
     private ExternalIdentity IdentityOf(Func<string, string?> claim) =>
         claim("sub") is { Length: > 0 and <= 255 } subject
@@ -122,7 +122,7 @@ internal sealed class SingleSignOn : IDisposable
                 $"{_settings.Issuer}#{subject}",
                 bool.TryParse(claim("email_verified"), out var isVerified) && isVerified ? claim("email") ?? "" : ""
             )
-            : throw Failed("the provider names no subject");
+            : throw Failed("the provider did not return a valid subject");
 
     private void Configure(OpenIdConnectOptions options)
     {
@@ -198,13 +198,13 @@ internal sealed class SingleSignOn : IDisposable
             )
         {
             _log.LogWarning(
-                "the identity provider {Issuer} fails: {Text}",
+                "a request to the identity provider {Issuer} failed: {Text}",
                 _settings.Issuer,
                 e.GetBaseException().Message
             );
             throw new EosException(
                 Errno.NoNetwork,
-                "the identity provider does not answer as it should: see the node's log"
+                "the identity provider is unreachable or sent an invalid response: see the node's log"
             );
         }
     }

@@ -20,7 +20,7 @@ internal sealed class BlockPool(int blockSize, int kept) : MemoryPool<byte>
             ? throw new ArgumentOutOfRangeException(
                 nameof(minBufferSize),
                 minBufferSize,
-                $"blocks are of {blockSize} bytes"
+                $"the block size is {blockSize} bytes"
             )
             : new Block(
                 this,

@@ -92,7 +92,7 @@ internal static class BufferedBody
         for (var tokens = 1; reader.Read(); tokens++)
         {
             if (tokens > maxTokens)
-                throw new JsonException($"it has more than {maxTokens} tokens");
+                throw new JsonException($"the JSON has more than {maxTokens} tokens");
         }
 
         return JsonSerializer.Deserialize<T>(body, options);

@@ -68,7 +68,7 @@ internal static class ConsoleArchives
             )
                 continue;
             if (entries.Count == MaxEntries)
-                throw new EosException(Errno.TooBig, $"an archive has {MaxEntries} entries at most: use 'eos cp -r'");
+                throw new EosException(Errno.TooBig, $"an archive can have at most {MaxEntries} entries: use 'eos cp -r'");
             entries.Add((prefix + entry.Name, entry));
             if (entry.Kind == EntryKind.Directory)
                 await CollectAsync(

@@ -46,7 +46,7 @@ internal static class ConsoleBuckets
         if (!Buckets.IsName(name))
             throw new EosException(Errno.Invalid, Buckets.NameRule);
         if (await NamespaceCall.UidAsync(call.Client, call.Cancel) == Identity.VirtualIdentity.NobodyId)
-            throw new EosException(Errno.NotPermitted, "a bucket is made after a login");
+            throw new EosException(Errno.NotPermitted, "log in to create a bucket");
         var root = CallerResolver.OwnClient(call.Parts.Node(), ConsoleLogins.App);
         if (!await Buckets.TryMakeAsync(root, call.Client, $"{TopOf(call)}/{name}", call.Cancel))
             throw new EosException(Errno.Exists, $"the name {name} is taken");

@@ -83,7 +83,7 @@ internal sealed record ConsoleCall(
         if (code == 0)
             return Encoding.UTF8.GetString(output.Bytes.Span).TrimEnd('\n');
         if (cancel.IsCancellationRequested)
-            throw new EosException(Errno.TryAgain, "the instance does not answer in time");
+            throw new EosException(Errno.TryAgain, "the instance did not respond in time");
 
         const string mark = "error: ";
         var text = Encoding.UTF8.GetString(errors.Bytes.Span).TrimEnd('\n');

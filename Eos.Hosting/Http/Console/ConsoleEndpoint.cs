@@ -106,7 +106,7 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
             return found;
         var methods = string.Join(", ", routes.Select(route => route.Method));
         http.Response.Headers.Allow = methods;
-        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, $"{name} takes {methods}");
+        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, $"{name} accepts only {methods}");
     }
 
     private static Dictionary<string, string> ReadQuery(HttpRequest request) =>

@@ -123,7 +123,7 @@ internal static class ConsoleLogins
     {
         var token = call["token"].Trim();
         if (Uri.EscapeDataString(token).Length > LongestToken)
-            throw new EosException(Errno.TooBig, $"browsers keep no token of more than {LongestToken} characters");
+            throw new EosException(Errno.TooBig, $"browsers cannot store a token of more than {LongestToken} characters");
         var bearer = call.Parts.Callers.ClientFor(call.Parts.Node(), call.Shown with { Token = token });
         await bearer.AdministerAsync("whoami", "", [], cancel: call.Cancel);
         return token;
@@ -152,7 +152,7 @@ internal static class ConsoleLogins
             throw new HttpRefusal(
                 StatusCodes.Status401Unauthorized,
                 Errno.AccessDenied,
-                "the browser has shown neither a certificate nor a ticket of Kerberos"
+                "the browser sent neither a certificate nor a Kerberos ticket"
             );
         }
         var caller = call.Parts.Callers.ClientFor(call.Parts.Node(), call.Shown);
@@ -165,8 +165,7 @@ internal static class ConsoleLogins
         if (needsTls && !HttpCaller.IsPrivate(http))
             throw new EosException(
                 Errno.AccessDenied,
-                "from another machine, logins count by TLS only: use https, a tunnel of ssh, or set "
-                    + "eos.http.console-needs-tls = off"
+                "logins from another machine require TLS: use https or an SSH tunnel, or set eos.http.console-needs-tls = off"
             );
     }
 

@@ -25,7 +25,7 @@ internal static class ConsolePages
     {
         var response = http.Response;
         if (http.Request.Method is not ("GET" or "HEAD"))
-            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, "pages can only be read");
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, "console pages accept only GET and HEAD");
         if (path.Length == 0)
         {
             response.Redirect($"{ConsoleEndpoint.Path}/");
@@ -33,7 +33,7 @@ internal static class ConsolePages
         }
 
         var name = path == "/" ? "index.html" : path[1..];
-        await using var file = Open(name) ?? throw new EosException(Errno.NoEntry, $"the console has no '{name}'");
+        await using var file = Open(name) ?? throw new EosException(Errno.NoEntry, $"the console has no page '{name}'");
         response.ContentType = Types[Path.GetExtension(name)];
         response.ContentLength = file.Length;
         await file.CopyToAsync(response.Body, http.RequestAborted);

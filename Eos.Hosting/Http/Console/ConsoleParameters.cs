@@ -40,7 +40,7 @@ internal static class ConsoleParameters
         ["owner"] = new("Owner", "A user, or user:group."),
         ["password"] = new("Password"),
         ["path"] = new("Path", "An absolute path starting with /eos/."),
-        ["prefix"] = new("Prefix", "What the names of the objects that the key may use begin with."),
+        ["prefix"] = new("Prefix", "The key may use only objects whose names start with this prefix."),
         ["protocol"] = new("Authentication method", "", "https", "krb5", "gsi", "sss", "unix", "voms", "oauth2"),
         ["quota"] = new("Quota", "Raw disk space including all replicas. Default: 100G."),
         ["replacement"] = new("New password", "At least 8 characters."),
@@ -72,8 +72,8 @@ internal static class ConsoleParameters
     public static void Check(string name, string value)
     {
         if (name is "path" or "to" or "folder" or "backups" && value[0] != '/')
-            throw new EosException(Errno.Invalid, $"'{value}' is no absolute path");
+            throw new EosException(Errno.Invalid, $"'{value}' is not an absolute path");
         if (All[name].Choices is [_, ..] choices && !choices.Contains(value))
-            throw new EosException(Errno.Invalid, $"'{name}' is one of {string.Join(", ", choices)}, not '{value}'");
+            throw new EosException(Errno.Invalid, $"'{name}' must be one of {string.Join(", ", choices)}, not '{value}'");
     }
 }

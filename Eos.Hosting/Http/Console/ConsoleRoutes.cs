@@ -212,7 +212,7 @@ internal static class ConsoleRoutes
             new(Post, "users/enable", "Enable the user", "user enable", "{name}"),
             new(Post, "users/remove", "Remove the user", "user rm", "{name}")
             {
-                Warning = "All credentials of the user end. The home directory and its files stay.",
+                Warning = "All credentials of the user are revoked. The home directory and its files are kept.",
             },
             new(Get, "credentials", "List the credentials of a user", "user credentials", "{user?}"),
             new(Post, "credentials/revoke", "Revoke the credential", "user revoke", "{user?}")
@@ -223,7 +223,7 @@ internal static class ConsoleRoutes
             new(Post, "credentials/revoke-all", "Revoke all credentials", "user revoke", "{user?}")
             {
                 Options = "--all",
-                Warning = "The password ends too. The user needs a new invitation.",
+                Warning = "The password is revoked too. The user needs a new invitation.",
             },
             new(Post, "credentials/password", "Create a WebDAV password", "password new", "{label}"),
             new(Get, "teams", "List teams", "team ls"),
@@ -232,7 +232,7 @@ internal static class ConsoleRoutes
             new(Post, "teams/leave", "Remove members", "team leave", "{name} {members}"),
             new(Post, "teams/remove", "Remove the team", "team rm", "{name}")
             {
-                Warning = "Its members lose access to its directory, which stays.",
+                Warning = "Its members lose access to its directory. The directory is kept.",
             },
         ];
 

@@ -36,7 +36,7 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
         if (bytes != _lastChange.Bytes)
             _lastChange = (now, bytes);
         if (now - _lastChange.At >= settings.Timeout)
-            return $"no byte has moved for {settings.Timeout.TotalSeconds:0} s";
+            return $"no data was transferred for {settings.Timeout.TotalSeconds:0} s";
 
         var time = now - _lastJudged.At;
         if (time < 2 * settings.Timeout)
@@ -44,7 +44,7 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
         var moved = Math.Abs(bytes - _lastJudged.Bytes); // A redirect restarts a push, so the count can drop.
         _lastJudged = (now, bytes);
         return moved < settings.MinRate * time.TotalSeconds
-            ? $"less than {settings.MinRate} bytes a second have moved for {time.TotalSeconds:0} s"
+            ? $"the transfer rate was less than {settings.MinRate} bytes a second for {time.TotalSeconds:0} s"
             : null;
     }
 

@@ -48,7 +48,7 @@ internal sealed record CopyRequest(
         var headers = request.Headers;
         var isPull = headers.ContainsKey("Source");
         if (isPull == headers.ContainsKey("Destination"))
-            throw Invalid("COPY has either Source or Destination");
+            throw Invalid("COPY needs either Source or Destination, but not both");
         if (headers["Credential"].ToString() is not ("" or "none"))
             throw Invalid("Credential must be 'none': give the other server's token in TransferHeaderAuthorization");
         var name = isPull ? "Source" : "Destination";
@@ -58,7 +58,7 @@ internal sealed record CopyRequest(
         {
             "true" => true,
             "" or "false" => false,
-            _ => throw Invalid("RequireChecksumVerification is true or false"),
+            _ => throw Invalid("RequireChecksumVerification must be true or false"),
         };
         var overwrites = DavHeaders.Overwrites(request);
         return new CopyRequest(

@@ -29,7 +29,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
             told = await AskSumsAsync(wanted, cancel);
         RequireSame(order.Sums, told, remote.Name);
         if (told.Count == 0 && order.Sums.Count == 0 && order.NeedsSum)
-            throw Mismatch($"{remote.Name} tells no checksum");
+            throw Mismatch($"{remote.Name} reports no checksum");
 
         var options = new PutOptions((ulong?)source.Content.Headers.ContentLength, order.Overwrites)
         {
@@ -86,7 +86,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         {
             throw remote.Fails(broken.Message);
         }
-        RequireSame(expected, [.. sums.Finish().Values], "what has come");
+        RequireSame(expected, [.. sums.Finish().Values], "the received data");
         progress.Stores();
     }
 
@@ -115,7 +115,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         var told = sums.Length == 0 ? [] : await AskSumsAsync(sums[0].Type, cancel);
         RequireSame(sums, told, remote.Name);
         if (order.NeedsSum && !told.Intersect(sums).Any())
-            throw Mismatch($"{remote.Name} tells no checksum that the file has here");
+            throw Mismatch($"{remote.Name} reports no checksum of a type that the file has here");
     }
 
     /// <summary>Checks with HEAD that the target is absent, since some servers ignore If-None-Match.</summary>
@@ -123,7 +123,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
     {
         using var there = await remote.SendAsync(HttpMethod.Head, _ => { }, cancel);
         if (there.IsSuccessStatusCode)
-            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{remote.Name} has the file");
+            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{remote.Name} already has the file");
     }
 
     private void Offer(HttpRequestMessage request, Entry file, Checksum[] sums)
@@ -151,7 +151,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
             .. from name in (string[])["Digest", "Repr-Digest"]
             where answer.Headers.NonValidated.Contains(name)
             from sum in DigestHeader.Read($"{answer.Headers.NonValidated[name]}")
-                ?? throw remote.Fails($"its header {name} is malformed")
+                ?? throw remote.Fails($"its {name} header is malformed")
             select sum,
         ];
 

@@ -73,16 +73,16 @@ internal sealed class RemoteServer : IDisposable
             using (answer)
             {
                 answer.Headers.NonValidated.TryGetValues("Location", out var location);
-                url = RemoteUrl.Resolve(url, location.ToString()) ?? throw Fails("it redirects to no URL of HTTP");
+                url = RemoteUrl.Resolve(url, location.ToString()) ?? throw Fails("redirected to an invalid or non-HTTP URL");
             }
         }
-        throw Fails("it redirects without end");
+        throw Fails($"more than {MaxRedirects} redirects");
     }
 
     /// <summary>Converts a remote error. 401 and 407 become 403, as the client's own login is not at fault.</summary>
     public HttpRefusal Refusal(HttpResponseMessage answer)
     {
-        var text = $"{Name} answers {answer.RequestMessage!.Method} with {(int)answer.StatusCode}";
+        var text = $"{Name} answered {answer.RequestMessage!.Method} with {(int)answer.StatusCode}";
         return (int)answer.StatusCode switch
         {
             401 or 403 or 407 => new HttpRefusal(StatusCodes.Status403Forbidden, Errno.AccessDenied, text),
@@ -103,7 +103,7 @@ internal sealed class RemoteServer : IDisposable
     {
         var url = request.RequestUri!;
         if (NeedsTls && url.Scheme != Uri.UriSchemeHttps)
-            throw new EosException(Errno.AccessDenied, "this node moves contents by TLS only");
+            throw new EosException(Errno.AccessDenied, "this node transfers file contents only over TLS");
         prepare(request);
         if ((url.Scheme, url.IdnHost, url.Port) == (_order.Remote.Scheme, _order.Remote.IdnHost, _order.Remote.Port))
             Delegate(request);
@@ -122,13 +122,13 @@ internal sealed class RemoteServer : IDisposable
             throw failure.GetBaseException() switch
             {
                 EosException own => own,
-                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("it does not speak HTTP"),
+                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("the response is not valid HTTP"),
                 var cause => Fails(cause.Message),
             };
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Fails("it accepts no connection");
+            throw Fails("the connection attempt timed out");
         }
 
         bool MayBeLateRedirect(HttpRequestException failure) =>
@@ -153,7 +153,7 @@ internal sealed class RemoteServer : IDisposable
         var addresses = IPAddress.TryParse(to.Host, out var literal)
             ? [literal]
             : await Dns.GetHostAddressesAsync(to.Host, cancel);
-        Exception failure = new EosException(Errno.AccessDenied, $"{to.Host}:{to.Port} is barred for copies");
+        Exception failure = new EosException(Errno.AccessDenied, $"copies from or to {to.Host}:{to.Port} are not allowed");
         foreach (var place in addresses.Select(one => _addresses.Admit(new(one, to.Port))).OfType<IPEndPoint>())
         {
             var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

@@ -18,7 +18,7 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
     public async Task RunAsync(NamespaceCall call)
     {
         if (http.Copies is not { MaxRunning: > 0 } settings)
-            throw new EosException(Errno.NotSupported, "this node makes no copies from or to other servers");
+            throw new EosException(Errno.NotSupported, "this node does not support copies from or to other servers");
         var order = CopyRequest.Read(call.Request);
         var uid = await call.UidAsync();
         Admit(uid, settings.MaxRunning);
@@ -44,7 +44,7 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         lock (_running)
         {
             if (_running.Count >= max || 2 * _running.Count(one => one == uid) >= max)
-                throw new EosException(Errno.TryAgain, "too many copies run at this node (eos.grid.copy.max-running)");
+                throw new EosException(Errno.TryAgain, "too many copies are running on this node (eos.grid.copy.max-running)");
             _running.Add(uid);
         }
     }

@@ -61,7 +61,7 @@ internal static partial class ChunkedUploads
     {
         var total = parts.Sum(part => part.Size);
         if (call.Request.Headers["OC-Total-Length"] is [var said] && said != $"{total}")
-            throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, the parts have {total} bytes");
+            throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, but the parts have {total} bytes");
 
         var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
         {
@@ -87,7 +87,7 @@ internal static partial class ChunkedUploads
             ? (match.Groups[1].Value, match.Groups[2].Value, count, Number(4))
             : throw new EosException(
                 Errno.Invalid,
-                $"with {Header}, a name is NAME-chunking-ID-COUNT-INDEX, of {MaxParts} parts at most"
+                $"with {Header}, the name must be NAME-chunking-ID-COUNT-INDEX, with at most {MaxParts} parts"
             );
 
         int Number(int group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
@@ -126,7 +126,7 @@ internal static partial class ChunkedUploads
         }
 
         return expected.Except(sums.Finish().Values).Select(sum => sum.Hex).FirstOrDefault() is { } wrong
-            ? throw new EosException(Errno.Invalid, $"the parts do not have the checksum {wrong}")
+            ? throw new EosException(Errno.Invalid, $"the parts do not match the checksum {wrong}")
             : true;
     }
 

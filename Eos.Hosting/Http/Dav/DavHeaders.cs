@@ -20,7 +20,7 @@ internal static class DavHeaders
             "0" => 0,
             "1" => 1,
             "infinity" => Infinity,
-            _ => throw Invalid("Depth is 0, 1 or infinity"),
+            _ => throw Invalid("Depth must be 0, 1 or infinity"),
         };
 
     public static bool Overwrites(HttpRequest request) =>
@@ -28,7 +28,7 @@ internal static class DavHeaders
         {
             "" or "T" => true,
             "F" => false,
-            _ => throw Invalid("Overwrite is T or F"),
+            _ => throw Invalid("Overwrite must be T or F"),
         };
 
     /// <summary>Returns the path in <c>Destination</c>, without a trailing slash.</summary>
@@ -38,7 +38,7 @@ internal static class DavHeaders
         if (text.Length == 0)
             throw Invalid("Destination must be a URL or an absolute path");
         if (IsForOtherServer(request))
-            throw new EosException(Errno.NotSupported, "nothing is moved to another server: copy it, and delete it");
+            throw new EosException(Errno.NotSupported, "moving to another server is not supported: copy, then delete the source");
         return NamespaceCall.Bare(RequestPath.Of(text) ?? throw Invalid($"Destination: {RequestPath.Rule}"));
     }
 

@@ -55,7 +55,7 @@ internal static class DavLocks
         }
 
         if (!header.Lists.IsEmpty)
-            throw new EosException(Errno.Stale, "no condition of the If header holds");
+            throw new EosException(Errno.Stale, "no condition of the If header is satisfied");
     }
 
     /// <summary>Checks locks for a move or removal, because the parent directory does not have them.</summary>
@@ -140,11 +140,11 @@ internal static class DavLocks
         var owner = wanted.Element(Dav + "owner") is { } element ? TextOf(element) : "";
         var depth = DavHeaders.Depth(call.Request);
         if (scope != Dav + "shared" && scope != Dav + "exclusive")
-            throw new EosException(Errno.Invalid, "a lock is exclusive or shared");
+            throw new EosException(Errno.Invalid, "the lock scope must be exclusive or shared");
         if (depth == 1 || owner.Length > MaxOwnerLength)
             throw new EosException(
                 Errno.Invalid,
-                $"a lock has depth 0 or infinity, and an owner of {MaxOwnerLength} characters at most"
+                $"a lock must have depth 0 or infinity, and an owner of at most {MaxOwnerLength} characters"
             );
         return new WriteLock($"{Guid.NewGuid()}", expires, scope == Dav + "shared", depth != 0, call.Name, owner);
     }
@@ -182,7 +182,7 @@ internal static class DavLocks
     private static async Task<WriteLock> RefreshAsync(NamespaceCall call, long expires)
     {
         var held = (await CoveringAsync(call, call.Name)).FirstOrDefault(one => IsSubmitted(call, one))
-            ?? throw new EosException(Errno.Stale, $"the If header names no lock of {call.Name}");
+            ?? throw new EosException(Errno.Stale, $"the If header names no lock on {call.Name}");
         var longer = held with { Expires = expires };
         foreach (var path in await TreeOfAsync(call, RootOf(call, held), held))
             await SetAsync(call, path, longer.Key, longer.Text, call.Cancel);
@@ -226,7 +226,7 @@ internal static class DavLocks
                 else if (fresh is not null && entry is { Kind: EntryKind.File, Attributes.Extended: true })
                     await RequireNoConflictAsync(call, path, fresh);
                 if (fresh is not null && directories.Count > MaxDirectories)
-                    throw new EosException(Errno.NoSpace, $"a lock covers {MaxDirectories} directories at most");
+                    throw new EosException(Errno.NoSpace, $"a lock can cover at most {MaxDirectories} directories");
             }
         }
 

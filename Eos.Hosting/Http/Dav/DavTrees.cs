@@ -21,7 +21,7 @@ internal static class DavTrees
     {
         var depth = DavHeaders.Depth(call.Request);
         if (depth == 1)
-            throw new EosException(Errno.Invalid, "COPY has depth 0 or infinity");
+            throw new EosException(Errno.Invalid, "the Depth of COPY must be 0 or infinity");
         var (source, to, target) = await PrepareAsync(call);
         if (target is not null && (source.Kind == EntryKind.Directory || target.Kind == EntryKind.Directory))
         {
@@ -130,9 +130,9 @@ internal static class DavTrees
             ? NamespaceCall.Join(await RealPathAsync(call, parent), to[(to.LastIndexOf('/') + 1)..])
             : await RealPathAsync(call, to);
         if (Overlap(call.Name, to) || Overlap(await RealPathAsync(call, call.Name), realTo))
-            throw new EosException(Errno.NotPermitted, "source and destination are the same, or one lies in the other");
+            throw new EosException(Errno.NotPermitted, "source and destination are the same, or one contains the other");
         if (target is not null && !overwrites)
-            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{to} exists");
+            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{to} already exists");
         return (source, to, target);
     }
 

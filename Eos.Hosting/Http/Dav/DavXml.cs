@@ -34,7 +34,7 @@ internal static class DavXml
             return null;
 
         var element = Parse(bytes);
-        return element.Name == Dav + root ? element : throw new EosException(Errno.Invalid, $"the body is no {root}");
+        return element.Name == Dav + root ? element : throw new EosException(Errno.Invalid, $"the body is not a {root} element");
     }
 
     /// <summary>Parses XML. Fails with EINVAL if it is malformed or too large.</summary>

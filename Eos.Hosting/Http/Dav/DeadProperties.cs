@@ -45,7 +45,7 @@ internal static class DeadProperties
         }
 
         if (changes.Count == 0)
-            throw new EosException(Errno.Invalid, "the request changes no property");
+            throw new EosException(Errno.Invalid, "the request does not change any property");
         await Preconditions.CheckAsync(call);
         var isRefused = changes.Any(change => Validate(change.Key, change.Value) is not null);
         if (!isRefused)

@@ -43,7 +43,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         if (question is not null && named is null && !onlyNames && question.Element(Dav + "allprop") is null)
             throw new EosException(Errno.Invalid, "propfind needs prop, propname or allprop");
         if (named?.Count > MaxNamed)
-            throw new EosException(Errno.Invalid, $"more than {MaxNamed} properties are asked for");
+            throw new EosException(Errno.Invalid, $"more than {MaxNamed} properties were requested");
 
         var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
         var lists = depth > 0 && entry.Kind == EntryKind.Directory;

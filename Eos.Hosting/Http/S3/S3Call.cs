@@ -167,7 +167,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
             {
                 Action = action,
             }
-            : throw S3Error.Denied($"the key is limited to: {Signer.Key.Scope}");
+            : throw S3Error.Denied($"the access key is limited to: {Signer.Key.Scope}");
 
     /// <summary>Rejects the caller unless ownership, the bucket policy or the given grant allows access.</summary>
     public async Task RequireOwnerAsync(S3Right? right = null)
@@ -220,7 +220,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
         }
 
         if (hash != SignatureV4.Unsigned && (hash.Length != 64 || !hash.All(char.IsAsciiHexDigit)))
-            throw S3Error.Argument("x-amz-content-sha256 is a hash, UNSIGNED-PAYLOAD or a kind of stream");
+            throw S3Error.Argument("x-amz-content-sha256 must be a SHA-256 hash, UNSIGNED-PAYLOAD or a STREAMING- value");
         var sha256 = hash == SignatureV4.Unsigned ? null : Convert.FromHexString(hash);
         return new Payload(Http.Request.Body, terms with { Length = Http.Request.ContentLength, Sha256 = sha256 });
     }
@@ -228,7 +228,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
     public void RequireTls()
     {
         if (Parts.NeedsTls && !Http.Request.IsHttps)
-            throw S3Error.Denied("this node moves contents by TLS only");
+            throw S3Error.Denied("this node transfers file contents only over TLS");
     }
 
     /// <summary>Creates the XML element for a user, with the uid as the S3 user id.</summary>

@@ -115,7 +115,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
             && bucket is not null
             && owner != $"{bucket.Owner.Uid}"
         )
-            throw S3Error.Denied("the bucket has another owner");
+            throw S3Error.Denied("the bucket owner does not match x-amz-expected-bucket-owner");
         await S3Routes.Find(request)(call with { Signer = signer });
     }
 

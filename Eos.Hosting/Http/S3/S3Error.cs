@@ -28,10 +28,10 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
 
     public static S3Error NoSuchUpload() => new(404, "NoSuchUpload", "there is no such upload");
 
-    public static S3Error Precondition() => new(412, "PreconditionFailed", "a condition of the request does not hold");
+    public static S3Error Precondition() => new(412, "PreconditionFailed", "a precondition of the request failed");
 
     public static S3Error Mismatch() =>
-        new(403, "SignatureDoesNotMatch", "the signature is not that of this request and key");
+        new(403, "SignatureDoesNotMatch", "the signature does not match the request and access key");
 
     public static S3Error From(EosException refusal)
     {

@@ -29,7 +29,7 @@ internal sealed class S3Request
         foreach (var (name, value) in Pairs)
         {
             if (!_query.TryAdd(name, value ?? ""))
-                throw S3Error.Argument($"the query has '{name}' twice");
+                throw S3Error.Argument($"the query parameter '{name}' occurs twice");
             if (
                 name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase)
                 && Headers.TryAdd(name.ToLowerInvariant(), value ?? "")
@@ -88,7 +88,7 @@ internal sealed class S3Request
             return null;
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw S3Error.Argument($"{name} is no number: '{text}'");
+            : throw S3Error.Argument($"{name} is not a number: '{text}'");
     }
 
     public static string Decode(string text) =>

@@ -46,7 +46,7 @@ internal static class S3Routes
             : throw (
                 part.Length > 0
                     ? S3Error.NotImplemented($"{request.Method} ?{part}")
-                    : new S3Error(405, "MethodNotAllowed", $"{request.Method} is not for this resource")
+                    : new S3Error(405, "MethodNotAllowed", $"{request.Method} is not allowed for this resource")
             );
     }
 

@@ -32,7 +32,7 @@ internal static class S3Xml
     };
 
     public static async Task<XElement> ReadAsync(S3Call call, string root, int maxBytes = MaxSettingBytes) =>
-        await ReadOptionalAsync(call, root, maxBytes) ?? throw S3Error.Malformed($"the body is no {root}");
+        await ReadOptionalAsync(call, root, maxBytes) ?? throw S3Error.Malformed($"the body must be a {root} document");
 
     /// <summary>Reads the XML body, or returns null if it is empty.</summary>
     public static async Task<XElement?> ReadOptionalAsync(S3Call call, string root, int maxBytes = MaxSettingBytes)

@@ -76,7 +76,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
                 failed = failed.AddRange(to.Locations.Take(1));
                 mayRetry =
                     body is not { HasBegun: true } && !http.Response.HasStarted && failed.Length is not (0 or MaxTries);
-                throw new EosException(Errno.TryAgain, $"the transfer by {to.Host}:{to.Port}: {broken.Message}");
+                throw new EosException(Errno.TryAgain, $"the transfer via {to.Host}:{to.Port} failed: {broken.Message}");
             }
         }
     }
@@ -140,7 +140,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            throw new TimeoutException($"no bytes for {timeout.TotalSeconds:0} s");
+            throw new TimeoutException($"no data received for {timeout.TotalSeconds:0} s");
         }
     }
 

@@ -72,7 +72,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     public Task PatchAsync(NamespaceCall call)
     {
         if (UpdateRange.Find(call.Request) is null && call.Request.ContentType != UpdateFrames.MediaType)
-            throw new EosException(Errno.Invalid, "neither Content-Range nor X-Update-Range says where the bytes go");
+            throw new EosException(Errno.Invalid, "PATCH needs a Content-Range or X-Update-Range header");
         RequireLength(call);
         return UpdateAsync(call);
     }
@@ -118,7 +118,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
     public void RequireTls(HttpRequest request)
     {
         if (needsTls && !request.IsHttps)
-            throw new EosException(Errno.AccessDenied, "this node moves contents by TLS only");
+            throw new EosException(Errno.AccessDenied, "this node transfers file contents only over TLS");
     }
 
     /// <summary>
@@ -133,8 +133,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
             throw new HttpRefusal(
                 StatusCodes.Status411LengthRequired,
                 Errno.Invalid,
-                "a body of unknown length is used up when its client is redirected: "
-                    + "send Expect: 100-continue, or Content-Length"
+                "a body of unknown length cannot be resent after a redirect: send Expect: 100-continue, or Content-Length"
             );
     }
 

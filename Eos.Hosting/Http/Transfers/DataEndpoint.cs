@@ -80,7 +80,7 @@ internal sealed class DataEndpoint(
             "PUT" when request.Query.ContainsKey(PeerPort.RebuiltQuery) => CapabilityOperation.Restore,
             "PUT" or "PATCH" or "POST" => CapabilityOperation.Write,
             "GET" or "HEAD" => CapabilityOperation.Read,
-            _ => throw new EosException(Errno.NotSupported, $"the data port does not know {request.Method}"),
+            _ => throw new EosException(Errno.NotSupported, $"the data port does not support {request.Method}"),
         };
         var place = PlaceOf(request);
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);

@@ -19,7 +19,7 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     /// create files, and running transfers ignore bans and cannot outlast <c>open-expiry</c>.
     /// </summary>
     public Func<EosClient> Gateway { get; init; } =
-        () => throw new EosException(Errno.NotSupported, "this data server reaches no gateway");
+        () => throw new EosException(Errno.NotSupported, "this data server has no gateway client");
 
     /// <summary>
     /// Returns the node's filesystems (none during startup). If unset, drafts left by a crash remain.

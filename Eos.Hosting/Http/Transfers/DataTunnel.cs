@@ -60,13 +60,13 @@ internal sealed class DataTunnel(Func<EosClient> client, TimeSpan timeout, Cance
     private async Task<Stream> ConnectAsync(HttpContext http, string target, CancellationToken cancel)
     {
         if (!HttpCaller.IsProxied(http))
-            throw new EosException(Errno.AccessDenied, "only clients of a trusted proxy reach data ports this way");
+            throw new EosException(Errno.AccessDenied, "only clients behind a trusted proxy may tunnel to a data port");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);
         var port = (await CallerResolver.OwnClient(client(), "tunnel").FilesystemsAsync(deadline.Token))
             .Rows.Select(fs => new DnsEndPoint(fs.Report.Identity.Host.Trim('[', ']'), fs.Report.Identity.Port))
             .FirstOrDefault(known => target.Equals($"{known.Host}:{known.Port}", StringComparison.OrdinalIgnoreCase))
-            ?? throw new EosException(Errno.NoEntry, "this is not a data port of the instance");
+            ?? throw new EosException(Errno.NoEntry, "the tunnel target is not a data port of the instance");
         return await PinnedTls.DialAsync(port, deadline.Token);
     }
 }

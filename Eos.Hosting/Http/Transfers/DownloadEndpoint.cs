@@ -68,7 +68,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         var range = isCurrent ? request.Headers.Range.ToString() : null;
         var parts = ByteRanges.Parse(range, file.Length);
         if (ByteRanges.AreTooMany(range))
-            await RefuseRangeAsync(response, file, $"at most {ByteRanges.MaxParts} ranges are sent at once");
+            await RefuseRangeAsync(response, file, $"a request may have at most {ByteRanges.MaxParts} ranges");
         else if (parts is { Count: 0 })
             await RefuseRangeAsync(response, file, ""); // Content-Range gives the file length.
         else

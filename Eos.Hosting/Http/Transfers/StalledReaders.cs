@@ -33,7 +33,7 @@ internal sealed class StalledReaders : IAsyncDisposable
 
         void Abort() =>
             connection.Abort(
-                new ConnectionAbortedException($"the client has taken nothing for {_timeout.TotalSeconds:0} s")
+                new ConnectionAbortedException($"the client has not read any data for {_timeout.TotalSeconds:0} s")
             );
     }
 

@@ -54,12 +54,12 @@ internal sealed class UploadEndpoint(HandleServer handles)
         if (UpdateRange.Find(request) is not { } range)
             return new TransferRefusal(
                 Errno.Invalid,
-                "neither Content-Range nor X-Update-Range says where the bytes go"
+                "an update needs a Content-Range or X-Update-Range header"
             );
         var at = range.OffsetIn(file.Length);
         var (received, broken) = await file.ReceiveAsync(at, body, http.RequestAborted);
         return broken is null && range.Last is { } last && last + 1 - at != received
-            ? new TransferRefusal(Errno.Invalid, $"{last + 1 - at} bytes were announced, {received} came")
+            ? new TransferRefusal(Errno.Invalid, $"{last + 1 - at} bytes were announced, but {received} were received")
             : broken;
     }
 

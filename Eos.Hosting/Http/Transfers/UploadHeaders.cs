@@ -22,7 +22,7 @@ internal static class UploadHeaders
             || headers["Upload-Complete"] == "?0"
             || headers["Upload-Incomplete"] == "?1";
         if (isPart)
-            throw Invalid("a file begins with its first byte, and goes on by Content-Range or X-Update-Range");
+            throw Invalid("an upload must start at the first byte of the file; continue it with Content-Range or X-Update-Range");
     }
 
     /// <summary>
@@ -37,7 +37,7 @@ internal static class UploadHeaders
         if (range?.Last + 1 is { } announced)
         {
             if (length is not null && length != announced)
-                throw Invalid($"the range has {announced} bytes, the body {length}");
+                throw Invalid($"the range has {announced} bytes, but the body has {length}");
             length = announced;
         }
         return length < range?.Total

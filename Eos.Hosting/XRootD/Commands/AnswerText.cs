@@ -52,7 +52,7 @@ internal sealed class AnswerText(ByteBudget budget) : TextWriter
 
     /// <summary>Creates the E2BIG error for output that exceeds the budget.</summary>
     public static EosException TooLong() =>
-        new(Errno.TooBig, "the answer is too long for programs of EOS: ask for less, or use Eos's own command line");
+        new(Errno.TooBig, "the output is too long for the EOS client: request less, or use Eos's own command line");
 
     protected override void Dispose(bool disposing)
     {

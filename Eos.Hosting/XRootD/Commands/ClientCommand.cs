@@ -54,7 +54,7 @@ internal sealed class ClientCommand
         var bytes = new byte[text.Length];
         return Convert.TryFromBase64String(text, bytes, out var length)
             ? bytes[..length]
-            : throw new EosException(Errno.Invalid, "the command has text that is no base64");
+            : throw new EosException(Errno.Invalid, "the command contains invalid base64");
     }
 
     private static AnswerFormat FormatOf(string name) =>

@@ -7,19 +7,19 @@ internal static class ClientOnly
 {
     private static readonly (string Reason, string[] Verbs)[] Table =
     [
-        ("it reads a file of the client's machine", ["config export", "login", "logout", "motd", "source"]),
-        ("files are opened and read", ["cat", "cp", "sync"]),
-        ("it measures from the client's machine", ["ns benchmark", "test ls", "test lsla", "test mkdir", "test rmdir"]),
+        ("it reads a file on the client's machine", ["config export", "login", "logout", "motd", "source"]),
+        ("the client must open and transfer the files itself", ["cat", "cp", "sync"]),
+        ("it measures performance from the client's machine", ["ns benchmark", "test ls", "test lsla", "test mkdir", "test rmdir"]),
         (
-            "the client sends another command for it",
+            "the client sends it as a different command",
             ["attr link", "attr unlink", "cd", "ln", "mv", "stat", "touch", "vid add", "vid remove"]
         ),
         (
-            "it is a word of the client's shell",
+            "it is built into the client's shell",
             ["clear", "help", "history", "json", "license", "pwd", "quit", "reconnect", "role", "silent", "timing"]
         ),
         (
-            "its message is not understood here; use the eos command of this instance",
+            "its request format is not supported; use the eos command of this instance",
             [
                 "accounting",
                 "accounting report",
@@ -52,7 +52,7 @@ internal static class ClientOnly
             ]
         ),
         (
-            "programs of EOS do not send it",
+            "CERN's EOS clients do not send it",
             [
                 "backup",
                 "backup ls",
@@ -140,7 +140,7 @@ internal static class ClientOnly
             ]
         ),
         (
-            "the messages of EOS for it are not read",
+            "its EOS protobuf messages are not supported",
             [
                 "io shaping config ls",
                 "io shaping config set",

@@ -63,5 +63,5 @@ internal sealed class CommandArguments(params string[] verb)
     public static string PathOf(string path) =>
         path.Length == 0 || path[0] == '/' || EntryNumber.IsOne(path)
             ? path
-            : throw new EosException(Errno.Invalid, $"'{path}' is no absolute path");
+            : throw new EosException(Errno.Invalid, $"'{path}' is not an absolute path");
 }

@@ -37,7 +37,7 @@ internal sealed class CommandFiles(CommandRunner run)
         if (Interlocked.Increment(ref _count) > Max)
         {
             Interlocked.Decrement(ref _count);
-            throw new RootException(RootError.NoMemory, $"a client may have {Max} commands at once");
+            throw new RootException(RootError.NoMemory, $"a client may have at most {Max} commands open at once");
         }
         try
         {
@@ -89,7 +89,7 @@ internal sealed class CommandFiles(CommandRunner run)
         if (!_answers.TryGetValue(handle, out var answer))
             return null;
         if (at < 0 || length < 0)
-            throw new EosException(Errno.Invalid, "an offset or a length below zero");
+            throw new EosException(Errno.Invalid, "the offset and length must not be negative");
         var from = (int)Math.Min(at, answer.Length);
         return Reply.Ok(answer.AsMemory(from, Math.Min(length, answer.Length - from)));
     }

@@ -46,7 +46,7 @@ internal sealed class Fields(FieldReader reader)
         }
         catch (InvalidDataException damage)
         {
-            throw new EosException(Errno.Invalid, $"the command is no whole message: {damage.Message}");
+            throw new EosException(Errno.Invalid, $"the command is not a valid protobuf message: {damage.Message}");
         }
     }
 }

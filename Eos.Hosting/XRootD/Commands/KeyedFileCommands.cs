@@ -60,7 +60,7 @@ internal static class KeyedFileCommands
             case "getmdlocation":
                 throw new EosException(
                     Errno.NotSupported,
-                    "disk servers of Eos are not compared by a client: use 'file check' of its own command line"
+                    "clients cannot compare the copies on Eos data servers: use 'file check' in Eos's own command line"
                 );
             case "convert":
                 throw ClientOnly.Refuse("file convert");

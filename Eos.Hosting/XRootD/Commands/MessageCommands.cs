@@ -69,7 +69,7 @@ internal static class MessageCommands
     public static string NameOf(Fields command, int field, params string[] names) =>
         command.UInt(field) is var value && value < (ulong)names.Length
             ? names[value]
-            : throw new EosException(Errno.NotSupported, $"the command has no such value as {value}");
+            : throw new EosException(Errno.NotSupported, $"the command contains the unsupported enum value {value}");
 
     /// <summary>Adds an option for each boolean field that is true.</summary>
     public static CommandArguments WithFlags(

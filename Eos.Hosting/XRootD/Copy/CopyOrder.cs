@@ -28,7 +28,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
             return null;
         var protocol = path.Value("tpc.spr");
         if (protocol is not ("" or "root" or "xroot" or "roots" or "xroots"))
-            throw new EosException(Errno.NotSupported, "the source must be reached by root:// or roots://");
+            throw new EosException(Errno.NotSupported, "the source must be a root:// or roots:// URL");
         var server = named.Split('@')[^1];
         var (host, port) = RootHost.Parse(server) ?? (server, SourceUrl.DefaultPort);
         var file = path.Value("tpc.lfn") is { Length: > 0 } other ? other : path.Path;
@@ -68,7 +68,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
                 IsDone = refusal is null;
                 return refusal;
             }
-            return Refuse(Errno.Loop, "it redirects without end");
+            return Refuse(Errno.Loop, "too many redirects");
         }
         catch (EosException refusal)
         {
@@ -76,7 +76,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return Refuse(Errno.TimedOut, "it does not answer");
+            return Refuse(Errno.TimedOut, "the server does not respond");
         }
         catch (Exception e)
             when (e is SocketException or IOException or InvalidDataException or AuthenticationException)

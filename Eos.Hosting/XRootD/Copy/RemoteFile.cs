@@ -29,7 +29,7 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         var answer = reply.Body.Span;
         var stat = answer.Length > statAt ? Encoding.ASCII.GetString(answer[statAt..]).Split(' ') : [];
         if (stat.Length < 4 || !long.TryParse(stat[1], NumberStyles.None, CultureInfo.InvariantCulture, out var size))
-            throw new InvalidDataException("it does not say how long the file is");
+            throw new InvalidDataException("the server did not report the file size");
         return (new RemoteFile(connection, BinaryPrimitives.ReadUInt32BigEndian(answer), size), url);
     }
 
@@ -61,7 +61,7 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
                     }
                 }
                 if (wanted > 0)
-                    throw new InvalidDataException($"the file ends at byte {at}, not {length}");
+                    throw new InvalidDataException($"the file ends at byte {at}, but its reported size is {length}");
             }
             return null;
         }
@@ -86,7 +86,7 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         if (status is not (ResponseStatus.Ok or ResponseStatus.OkSoFar))
             throw SourceConnection.RefusalOf(new Reply(status, await connection.ReadBodyAsync(count)));
         return count < 0 || count > max
-            ? throw new InvalidDataException("more bytes come than were asked for")
+            ? throw new InvalidDataException("the server sent more bytes than requested")
             : (count, status == ResponseStatus.Ok);
     }
 }

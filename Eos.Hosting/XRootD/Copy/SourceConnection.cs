@@ -41,7 +41,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         _stream = await ConnectAsync(url, sources);
         await _stream.WriteAsync(RootConnection.Handshake.ToArray(), Deadline());
         if (await ReadReplyAsync() is not { Status: ResponseStatus.Ok, Body.Length: 8 })
-            throw new InvalidDataException("this is no XRootD server");
+            throw new InvalidDataException("the peer is not an XRootD server");
         var tls = await AgreeOnTlsAsync(url);
         if (tls == TlsStart.BeforeLogin)
             await SecureAsync(url.Host, authorities);
@@ -65,7 +65,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             _deadline.CancelAfter(Timeout.InfiniteTimeSpan);
             await Task.Delay(TimeSpan.FromSeconds(seconds), cancel);
         }
-        throw new InvalidDataException("it says again and again that it is not ready");
+        throw new InvalidDataException($"the server is still not ready after {MaxWaits} attempts");
     }
 
     public async Task SendAsync(RequestCode code, byte[] parameters, byte[] payload)
@@ -99,7 +99,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     public async Task<byte[]> ReadBodyAsync(int length)
     {
         if (length is < 0 or > MaxText)
-            throw new InvalidDataException("this is no XRootD server");
+            throw new InvalidDataException("the peer is not an XRootD server");
         var body = new byte[length];
         await FillAsync(body);
         return body;
@@ -115,7 +115,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     public static EosException RefusalOf(Reply reply)
     {
         if (reply is not { Status: ResponseStatus.Error, Body.Length: > 4 })
-            return new EosException(Errno.Communication, $"it answers {reply.Status}");
+            return new EosException(Errno.Communication, $"unexpected response {reply.Status}");
         var (number, text) = NumberAndText(reply);
         return new EosException(RootErrors.ErrnoOf((RootError)number) ?? Errno.Communication, text);
     }
@@ -123,7 +123,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     /// <summary>Parses the body of an error or redirect response.</summary>
     public static (int Number, string Text) NumberAndText(Reply reply) =>
         reply.Body.Length < 4
-            ? throw new InvalidDataException("this is no XRootD server")
+            ? throw new InvalidDataException("the peer is not an XRootD server")
             : (
                 BinaryPrimitives.ReadInt32BigEndian(reply.Body.Span),
                 Encoding.UTF8.GetString(reply.Body.Span[4..]).TrimEnd('\0')
@@ -132,7 +132,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     /// <summary>Connects to a checked address rather than to the name, which could resolve differently later.</summary>
     private async Task<Stream> ConnectAsync(SourceUrl url, CopySources sources)
     {
-        Exception failure = new InvalidDataException("no copies are fetched from this address");
+        Exception failure = new InvalidDataException("copying from this address is not allowed");
         var addresses = IPAddress.TryParse(url.Host, out var literal)
             ? [literal]
             : await Dns.GetHostAddressesAsync(url.Host, Deadline());
@@ -175,7 +175,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             return TlsStart.BeforeLogin;
         if ((flags & afterLogin) != 0)
             return TlsStart.AfterLogin;
-        return url.IsSecure ? throw new InvalidDataException("it has no TLS") : TlsStart.Never;
+        return url.IsSecure ? throw new InvalidDataException("the server does not support TLS") : TlsStart.Never;
     }
 
     private async Task SecureAsync(string host, SourceAuthorities authorities)
@@ -194,7 +194,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 authorities.Trust(certificate, chain, errors)
                     ? true
-                    : throw new InvalidDataException($"its certificate is not trusted ({errors})"),
+                    : throw new InvalidDataException($"the server's certificate is not trusted ({errors})"),
         };
         await secure.AuthenticateAsClientAsync(options, Deadline());
     }
@@ -225,7 +225,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         var way = mine.FirstOrDefault(way => ways.Contains($"&P={way}", StringComparison.Ordinal))
             ?? throw new EosException(
                 Errno.AccessDenied,
-                "it wants a login; only a token (authz) by roots:// can be shown"
+                "the server requires authentication; only a token (authz) over roots:// is supported"
             );
         var name = new byte[16];
         Encoding.ASCII.GetBytes(way, name.AsSpan(12));

@@ -32,7 +32,7 @@ internal sealed record SourceUrl(
         if (port is >= 0 and <= ushort.MaxValue)
             return next with { Host = parts[0].Trim('[', ']'), Port = port == 0 ? DefaultPort : port };
         if (parts[0].Split("://", 2) is not [("root" or "xroot" or "roots" or "xroots") and var scheme, var rest])
-            throw new InvalidDataException("it redirects to another protocol");
+            throw new InvalidDataException("the server redirects to another protocol");
 
         var place = rest.Split('/', 2);
         var server = place[0].Split('@')[^1];

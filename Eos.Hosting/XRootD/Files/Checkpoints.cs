@@ -24,7 +24,7 @@ internal static class Checkpoints
         if (file is not WrittenFile { Handle: WriteHandle handle })
             return Reply.Error(
                 RootError.Unsupported,
-                "checkpoints are for files that are open without an announced size"
+                "checkpoints require a file that was opened for writing without an announced size"
             );
         if (request.Byte(ActionAt) == Query)
             return Limits();
@@ -36,7 +36,7 @@ internal static class Checkpoints
                 Begin => await handle.BeginCheckpointAsync(),
                 Commit => await handle.EndCheckpointAsync(counts: true),
                 RollBack => await handle.EndCheckpointAsync(counts: false),
-                var other => new TransferRefusal(Errno.Invalid, $"a checkpoint has no action {other}"),
+                var other => new TransferRefusal(Errno.Invalid, $"unknown checkpoint action {other}"),
             };
             return refusal is null ? Reply.Done : Reply.Error(refusal.Why, refusal.Text);
         }

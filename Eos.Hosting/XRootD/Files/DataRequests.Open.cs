@@ -21,7 +21,7 @@ internal sealed partial class DataRequests
             session.Manager = manager;
         session.Opened.Add(request);
         if (_files.Count >= maxFiles)
-            return Reply.Error(RootError.OverQuota, $"a client may have {maxFiles} files open");
+            return Reply.Error(RootError.OverQuota, $"a client may have at most {maxFiles} files open");
         var capability = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
         var share = budget.Take(capability, this, pins: true);
         var reply = default(Reply);

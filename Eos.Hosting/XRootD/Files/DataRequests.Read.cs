@@ -19,7 +19,7 @@ internal sealed partial class DataRequests
         var at = request.Int64(8);
         var left = request.Int32(16);
         if (at < 0 || left < 0)
-            throw new EosException(Errno.Invalid, "an offset or a length below zero");
+            throw new EosException(Errno.Invalid, "the offset and length must not be negative");
         file.Account?.Called(isWrite: false, at, Math.Clamp(file.Length - at, 0, left));
         var to = session.Stream(request.Payload.IsEmpty ? (byte)0 : request.Payload.Span[0]);
         var buffer = ArrayPool<byte>.Shared.Rent(Math.Min(left, RunLength));
@@ -66,7 +66,7 @@ internal sealed partial class DataRequests
             foreach (var range in ranges)
             {
                 if (range.Length > FileRange.MaxBytes)
-                    throw new EosException(Errno.Invalid, $"a range may have {FileRange.MaxBytes} bytes");
+                    throw new EosException(Errno.Invalid, $"a range may have at most {FileRange.MaxBytes} bytes");
                 if (filled > 0 && filled + FileRange.HeadLength + range.Length > VectorPart)
                 {
                     await to.SendAsync(request.Stream, new Reply(ResponseStatus.OkSoFar, buffer.AsMemory(0, filled)));

@@ -89,7 +89,7 @@ internal sealed partial class DataRequests(
         try
         {
             if (file.Order is { IsDone: false })
-                return Reply.Error(RootError.Filesystem, "the copy from the other server is not complete");
+                return Reply.Error(RootError.Filesystem, "the third-party copy is not complete");
             if (file.BadPieces > 0)
                 return Reply.Error(RootError.ChecksumWrong, $"{file.BadPieces} uncorrected checksum errors");
             if (await file.CloseAsync(CancellationToken.None) is { } refusal)
@@ -157,7 +157,7 @@ internal sealed partial class DataRequests(
     }
 
     private static long LengthIn(Request request) =>
-        request.Int64(8) is >= 0 and var length ? length : throw new EosException(Errno.Invalid, "a length below zero");
+        request.Int64(8) is >= 0 and var length ? length : throw new EosException(Errno.Invalid, "the length must not be negative");
 
     /// <summary>Checks whether a request is for the namespace port, such as a checksum query after a copy.</summary>
     private static bool IsForNames(Request request) =>
@@ -180,7 +180,7 @@ internal sealed partial class DataRequests(
             ? session.Opened.Redirect(request, host, port)
             : Reply.Error(
                 RootError.Unsupported,
-                "this port has contents of files; names are at the port of eos.root.port"
+                "this port serves only file contents; send namespace requests to the port set by eos.root.port"
             );
 
     private ServedFile Find(uint handle) =>

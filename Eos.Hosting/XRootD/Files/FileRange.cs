@@ -11,7 +11,7 @@ internal readonly record struct FileRange(uint Handle, int Length, long At)
     /// <summary>The max length of a range, which is the limit of XRootD's own servers.</summary>
     public const int MaxBytes = 2_097_136;
 
-    public static readonly string Rule = $"a list has at most {Max} ranges, with offset and length above zero";
+    public static readonly string Rule = $"a range list may have at most {Max} ranges, and offsets and lengths must not be negative";
 
     /// <summary>Parses a list of ranges. Returns null if the list is invalid.</summary>
     public static FileRange[]? ParseAll(ReadOnlySpan<byte> list)

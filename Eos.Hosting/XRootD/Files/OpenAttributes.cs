@@ -27,7 +27,7 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
         )
             return Keep(asked);
         if (asked.Action is AttributeAction.Set or AttributeAction.Remove)
-            return Reply.Error(RootError.Unsupported, "attributes of a file that is there are changed by its path");
+            return Reply.Error(RootError.Unsupported, "attributes of an existing file must be changed by path");
         if (capability.IsWriteOnly)
             return Reply.Error(Errno.AccessDenied, "no permission to read");
 
@@ -48,7 +48,7 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
         lock (_wanted)
         {
             if (_wanted.Concat(asked.Pairs).Sum(pair => (long)pair.Key.Length + pair.Value.Length) > MaxCharacters)
-                return Reply.Error(Errno.TooBig, $"an open file takes attributes of {MaxCharacters} characters");
+                return Reply.Error(Errno.TooBig, $"the attributes of an open file may have at most {MaxCharacters} characters in total");
             foreach (var (name, value) in asked.Pairs.Where(pair => IsPlain(pair.Key)))
                 _wanted[name] = value;
         }

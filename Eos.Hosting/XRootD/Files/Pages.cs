@@ -55,7 +55,7 @@ internal static class Pages
         while (from < packed.Length)
         {
             if (packed.Length - from <= SumLength)
-                throw new InvalidDataException("a page without bytes");
+                throw new InvalidDataException("a page has a checksum but no data");
             var sum = BinaryPrimitives.ReadUInt32BigEndian(packed[from..]);
             from += SumLength;
             var length = PieceAt(offset, packed.Length - from);

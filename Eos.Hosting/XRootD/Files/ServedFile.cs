@@ -37,7 +37,7 @@ internal abstract class ServedFile : IAsyncDisposable
         if (!_isClosed)
             return;
         _turn.Release();
-        throw new RootException(RootError.FileNotOpen, "the file was closed meanwhile");
+        throw new RootException(RootError.FileNotOpen, "the file has already been closed");
     }
 
     /// <param name="isLast">Whether to mark the file as closed.</param>
@@ -104,5 +104,5 @@ internal abstract class ServedFile : IAsyncDisposable
 
     public abstract ValueTask DisposeAsync();
 
-    private static TransferRefusal ForReading { get; } = new(Errno.NotPermitted, "it is open for reading only");
+    private static TransferRefusal ForReading { get; } = new(Errno.NotPermitted, "the file is open for reading only");
 }

@@ -84,7 +84,7 @@ internal sealed record AttributeRequest(
         var action = (AttributeAction)request.Byte(8);
         var reader = new SequenceReader<byte>(new ReadOnlySequence<byte>(request.Payload));
         if (action > AttributeAction.Set)
-            throw new EosException(Errno.Invalid, $"attributes are not changed by {(int)action}");
+            throw new EosException(Errno.Invalid, $"unknown attribute action {(int)action}");
         // The NUL terminator may be missing if the payload is only a path.
         var path = reader.TryReadTo(out ReadOnlySpan<byte> before, (byte)0) ? Request.TextOf(before) : request.Text;
         var names = ImmutableArray.CreateBuilder<string>();
@@ -113,7 +113,7 @@ internal sealed record AttributeRequest(
     public static string ToClient(string name) =>
         name.StartsWith(OfUsers, StringComparison.Ordinal) ? name[OfUsers.Length..] : name;
 
-    private static EosException Short() => new(Errno.Invalid, "the list of attributes breaks off");
+    private static EosException Short() => new(Errno.Invalid, "the list of attributes is truncated");
 }
 
 /// <summary>Builds the responses to <c>fattr</c> requests.</summary>

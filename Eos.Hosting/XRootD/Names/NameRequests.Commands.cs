@@ -14,7 +14,7 @@ internal sealed partial class NameRequests
     private async Task<Reply> RunCommandAsync(Request request, CancellationToken cancel)
     {
         if (_commands is null)
-            throw new EosException(Errno.NotSupported, "this node runs no commands");
+            throw new EosException(Errno.NotSupported, "this node does not run commands");
         var text = request.Text;
         var query = text[(text.IndexOf('?', StringComparison.Ordinal) + 1)..];
         return await _commands.OpenAsync(

@@ -186,7 +186,7 @@ internal sealed partial class NameRequests
         // The gateway's redirect contains only the HTTP port.
         var port = SignedCapability.Peek(redirect.Capability)?.Places[0].RootPort ?? 0;
         if (port == 0)
-            throw new EosException(Errno.NotSupported, $"{redirect.Host} does not serve its files by root://");
+            throw new EosException(Errno.NotSupported, $"{redirect.Host} does not serve its files over root://");
         var isHere = IPAddress.TryParse(redirect.Host, out var address) && IPAddress.IsLoopback(address);
         var host = isHere ? session.Here.Host : redirect.Host;
         return Reply.Redirect(RootHost.Write(host), port, KeysOf(redirect, refused, options));

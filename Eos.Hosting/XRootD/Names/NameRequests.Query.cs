@@ -39,7 +39,7 @@ internal sealed partial class NameRequests
         if (asked.Length == 0)
             asked = RootChecksumNames.NameOf(hasStored ? stored.Type : ChecksumType.Adler32);
         if (RootChecksumNames.Parse(asked) is not { } type)
-            return Reply.Error(RootError.Server, $"checksums of the type {asked} are not supported");
+            return Reply.Error(RootError.Server, $"checksum type {asked} is not supported");
         var sum =
             hasStored && type == stored.Type ? stored : await caller.ComputeChecksumAsync(path.Path, type, cancel);
         return Reply.Text($"{asked} {sum.Hex}");

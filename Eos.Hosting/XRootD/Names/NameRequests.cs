@@ -64,7 +64,7 @@ internal sealed partial class NameRequests(
             RequestCode.Attributes => await ChangeAttributesAsync(request, cancel),
             RequestCode.Prepare => await new PrepareRequests(ClientFor).AnswerAsync(request, cancel),
             RequestCode.Close or RequestCode.Read or RequestCode.PageRead or RequestCode.ReadVector =>
-                throw new RootException(RootError.FileNotOpen, "files are open at data ports only"),
+                throw new RootException(RootError.FileNotOpen, "files can be open only on a data port"),
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };
     }
@@ -74,9 +74,9 @@ internal sealed partial class NameRequests(
         if (local.Serves(request))
             return await local.ReceiveAsync(request, bytes, cancel);
         if (request.Code == RequestCode.WriteVector)
-            throw new InvalidDataException("bytes come to a port that has no files");
+            throw new InvalidDataException("file data was sent to the namespace port");
         await bytes.SkipAsync(request.PayloadLength);
-        return Task.FromResult(Reply.Error(RootError.FileNotOpen, "files are open at data ports only"));
+        return Task.FromResult(Reply.Error(RootError.FileNotOpen, "files can be open only on a data port"));
     }
 
     public ValueTask DisposeAsync() => local.DisposeAsync();
@@ -100,7 +100,7 @@ internal sealed partial class NameRequests(
             return null;
         return uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new EosException(Errno.Invalid, $"{key} is a number");
+            : throw new EosException(Errno.Invalid, $"{key} must be a number");
     }
 
     private async Task<Reply> StatAsync(Request request, CancellationToken cancel)
@@ -235,7 +235,7 @@ internal sealed partial class NameRequests(
         if (length == 0)
             length = text.IndexOf((byte)' ');
         if (length <= 0 || length >= text.Length || text[length] != ' ')
-            throw new EosException(Errno.Invalid, "two names are needed");
+            throw new EosException(Errno.Invalid, "a move requires a source path and a target path");
         var from = RootPath.Parse(Request.TextOf(text[..length]));
         var to = RootPath.Parse(Request.TextOf(text[(length + 1)..]));
         var keys = from.Query.SetItems(to.Query); // Either path may carry the token.
@@ -275,6 +275,6 @@ internal sealed partial class NameRequests(
         var name = path.Value("eos.space") is { Length: > 0 } named ? named : "default";
         var spaces = await ClientFor(path).SpacesAsync(cancel);
         return spaces.Rows.FirstOrDefault(space => space.Name == name)
-            ?? throw new EosException(Errno.NoEntry, $"there is no space {name}");
+            ?? throw new EosException(Errno.NoEntry, $"space {name} does not exist");
     }
 }

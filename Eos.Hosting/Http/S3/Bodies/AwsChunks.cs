@@ -37,7 +37,7 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
         bytes.Slice(0, count).CopyTo(buffer.Span);
         body.AdvanceTo(bytes.GetPosition(count));
         if (count == 0)
-            throw S3Error.Incomplete("the body ends within a chunk");
+            throw S3Error.Incomplete("the body ends in the middle of a chunk");
         signer?.Append(buffer.Span[..count]);
         _left -= count;
         return count;
@@ -54,7 +54,7 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
         if (_signature is not null)
         {
             if (await ReadLineAsync(cancel) != "")
-                throw S3Error.Incomplete("a chunk does not end where its size says");
+                throw S3Error.Incomplete("the length of a chunk does not match its declared size");
             signer?.CheckChunk(_signature);
         }
 
@@ -78,7 +78,7 @@ internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStre
         for (var lines = 0; await ReadLineAsync(cancel) is { } line; lines++)
         {
             if (lines == MaxTrailerLines || (line.Length > 0 && !line.Contains(':')))
-                throw new S3Error(400, "MalformedTrailerError", "what follows the last chunk is no trailer");
+                throw new S3Error(400, "MalformedTrailerError", "the trailer after the last chunk is malformed");
             if (line.Split(':', 2) is [var name, var value])
                 Trailers[name.ToLowerInvariant()] = value.Trim();
         }

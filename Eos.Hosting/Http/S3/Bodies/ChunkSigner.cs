@@ -20,7 +20,7 @@ internal sealed class ChunkSigner(SignatureV4 seed, string secret, bool signsTra
             "STREAMING-AWS4-HMAC-SHA256-PAYLOAD" or "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER" => signer
                 is { Seed: { } first }
                 ? new(first, signer.Key.Secret, kind.EndsWith("-TRAILER", StringComparison.Ordinal))
-                : throw S3Error.Request("signed chunks need a signature of version 4"),
+                : throw S3Error.Request("signed chunks require signature version 4"),
             _ => throw S3Error.NotImplemented(kind),
         };
 

@@ -65,7 +65,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
         {
             [] => null,
             [var name] => Named(name[HeaderPrefix.Length..]) with { Value = headers[name] },
-            _ => throw S3Error.Request("a request has one x-amz-checksum"),
+            _ => throw S3Error.Request("a request may have only one x-amz-checksum header"),
         };
 
     /// <summary>Returns the checksum requested for a multipart upload, or null if there is none.</summary>
@@ -79,7 +79,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
             null => sum with { IsComposite = sum.Algorithm != ChecksumStream.Crc64Nvme },
             Composite => sum with { IsComposite = true },
             Full when sum.IsCrc => sum,
-            _ => throw S3Error.Request($"{sum.Kind} has no checksum of the type {type}"),
+            _ => throw S3Error.Request($"{sum.Kind} does not support the checksum type {type}"),
         };
     }
 

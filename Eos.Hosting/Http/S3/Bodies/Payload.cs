@@ -31,7 +31,7 @@ internal sealed record PayloadTerms
         var md5 = new byte[16];
         var hasMd5 = headers.TryGetValue("content-md5", out var text);
         if (hasMd5 && !(Convert.TryFromBase64String(text!, md5, out var length) && length == md5.Length))
-            throw new S3Error(400, "InvalidDigest", "Content-MD5 is not 16 bytes in base64");
+            throw new S3Error(400, "InvalidDigest", "Content-MD5 must be 16 bytes in base64");
         var terms = new PayloadTerms { Md5 = hasMd5 ? md5 : null };
         if (!hasOwnChecksum)
             return terms;
@@ -99,7 +99,7 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
     public async Task FinishAsync(CancellationToken cancel)
     {
         if (await ReadAsync(new byte[1], cancel) > 0)
-            throw S3Error.Incomplete("the body is longer than was said");
+            throw S3Error.Incomplete("the body is longer than declared");
     }
 
     protected override void Dispose(bool disposing)
@@ -112,7 +112,7 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
     }
 
     private static S3Error BadDigest(string what) =>
-        new(400, "BadDigest", $"the bytes do not have the {what} that was said");
+        new(400, "BadDigest", $"the body does not match the declared {what}");
 
     private async ValueTask<int> ReadCheckedAsync(Memory<byte> buffer, CancellationToken cancel)
     {
@@ -124,7 +124,7 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
             _count > terms.Length
             || (read > 0 && _count == terms.Length && await source.ReadAsync(new byte[1], cancel) > 0)
         )
-            throw S3Error.Incomplete($"the body has more than the {terms.Length} bytes that were said");
+            throw S3Error.Incomplete($"the body has more than the declared {terms.Length} bytes");
         foreach (var sum in _sums.Values)
             sum.Append(buffer.Span[..read]);
         if (read == 0 || _count == terms.Length)
@@ -135,12 +135,12 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
     private void Compare()
     {
         if (_count < terms.Length)
-            throw S3Error.Incomplete($"{terms.Length} bytes were said, {_count} came");
+            throw S3Error.Incomplete($"expected {terms.Length} bytes, but received {_count}");
         if (_count < terms.LeastBytes)
             throw new S3Error(400, "EntityTooSmall", $"the body has fewer than {terms.LeastBytes} bytes");
         var values = _sums.ToDictionary(one => one.Key, one => one.Value.Finish());
         if (terms.Sha256?.SequenceEqual(values[ChecksumType.Sha256]) == false)
-            throw new S3Error(400, "XAmzContentSHA256Mismatch", "the bytes do not have the hash that was signed");
+            throw new S3Error(400, "XAmzContentSHA256Mismatch", "the body does not match the signed hash");
         if (terms.Md5?.SequenceEqual(values[ChecksumType.Md5]) == false)
             throw BadDigest("MD5");
         if (terms.Checksum is { } wanted)
@@ -149,7 +149,7 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
             var said = terms.HasTrailer ? terms.Trailers?.GetValueOrDefault(wanted.Header) : wanted.Value;
             if (said != Checksum.Value && (terms.HasTrailer || said != ""))
                 throw said is null
-                    ? new S3Error(400, "MalformedTrailerError", $"{wanted.Header} has not come")
+                    ? new S3Error(400, "MalformedTrailerError", $"the trailer {wanted.Header} is missing")
                     : BadDigest(wanted.Kind);
         }
 

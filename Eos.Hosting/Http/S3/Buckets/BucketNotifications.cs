@@ -21,7 +21,7 @@ internal static class BucketNotifications
             webhook["name"]
         );
         if (rules.Select(rule => rule.Webhook).Except(known).FirstOrDefault() is { } unknown)
-            throw S3Error.Argument($"there is no webhook '{unknown}': an administrator runs 'eos webhook add'");
+            throw S3Error.Argument($"there is no webhook '{unknown}': ask an administrator to run 'eos webhook add'");
         if (rules.Count == 0 && call.Bucket[ObjectAttributes.Notifications] is null)
             return "";
 

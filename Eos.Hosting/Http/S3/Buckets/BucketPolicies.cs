@@ -30,7 +30,7 @@ internal static class BucketPolicies
         try
         {
             if (bytes.Length > BucketPolicy.MaxBytes || !Utf8.IsValid(bytes))
-                throw PolicyParser.Malformed($"it is UTF-8, and has {BucketPolicy.MaxBytes} bytes at most");
+                throw PolicyParser.Malformed($"the document must be UTF-8 and at most {BucketPolicy.MaxBytes} bytes");
             PolicyParser.Parse(text, call.Bucket.Name);
         }
         catch (EosException error)

@@ -161,10 +161,10 @@ internal static class BucketSettings
             nameof(BucketVersioning.Suspended) when bucket[ObjectLock.Key] is not null => throw new S3Error(
                 409,
                 "InvalidBucketState",
-                "a bucket with object lock keeps its versions"
+                "versioning cannot be suspended on a bucket with object lock"
             ),
             (nameof(BucketVersioning.Enabled) or nameof(BucketVersioning.Suspended)) and var status => status,
-            _ => throw S3Error.Malformed("Status is Enabled or Suspended"),
+            _ => throw S3Error.Malformed("Status must be Enabled or Suspended"),
         };
     }
 
@@ -182,7 +182,7 @@ internal static class BucketSettings
         )
             ? text
             : throw S3Error.Request(
-                "nothing expires until an administrator runs 'eos space config default space.lru=on'"
+                "lifecycle rules have no effect until an administrator runs 'eos space config default space.lru=on'"
             );
     }
 }

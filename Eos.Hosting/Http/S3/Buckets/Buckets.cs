@@ -16,7 +16,7 @@ internal static class Buckets
     private const uint OwnersAlone = 0x1c0,
         SharedAndSticky = 0x3ff;
 
-    public const string NameRule = "a name has 3 to 63 small letters, digits, dashes and dots, as one of DNS";
+    public const string NameRule = "a bucket name must be a DNS name of 3 to 63 lowercase letters, digits, dashes and dots";
 
     private const int MaxListed = 10_000;
 
@@ -100,7 +100,7 @@ internal static class Buckets
     {
         var name = call.Request.Bucket;
         if (call.Uid is not { } uid)
-            throw S3Error.Denied("a bucket is made with a key");
+            throw S3Error.Denied("creating a bucket requires an access key");
         if (call.Named is null && !IsName(name))
             throw new S3Error(400, "InvalidBucketName", NameRule);
         var wanted = await AttributesAsync(call, uid);
@@ -120,9 +120,9 @@ internal static class Buckets
         {
             var there = call.Named ?? await Bucket.FindAsync(call.Parts, name, call.Cancel);
             if (there?.Owner.Uid != uid)
-                throw new S3Error(409, "BucketAlreadyExists", "the name belongs to somebody else");
+                throw new S3Error(409, "BucketAlreadyExists", "the bucket name belongs to another user");
             if (wanted.Any(one => there[one.Key] != one.Value))
-                throw new S3Error(409, "BucketAlreadyOwnedByYou", "the bucket exists, with other settings");
+                throw new S3Error(409, "BucketAlreadyOwnedByYou", "the bucket already exists with different settings");
         }
 
         call.SetHeader("Location", $"/{Uri.EscapeDataString(name)}");

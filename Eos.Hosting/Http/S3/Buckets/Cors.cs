@@ -23,16 +23,16 @@ internal static class Cors
             rules.Count is 0 or > MaxRules
             || rules.Exists(rule => !All(rule, "AllowedMethod").Any() || !All(rule, "AllowedOrigin").Any())
         )
-            throw S3Error.Malformed($"each of 1 to {MaxRules} rules has an AllowedMethod and an AllowedOrigin");
+            throw S3Error.Malformed($"there must be 1 to {MaxRules} rules, each with an AllowedMethod and an AllowedOrigin");
         if (
             rules
                 .SelectMany(rule => All(rule, "AllowedMethod"))
                 .FirstOrDefault(method => method is not ("GET" or "PUT" or "HEAD" or "POST" or "DELETE")) is
             { } wrong
         )
-            throw S3Error.Request($"'{wrong}' is no method of S3");
+            throw S3Error.Request($"'{wrong}' is not a valid S3 method");
         return rules.Elements().Any(part => part.Value.Count(c => c == '*') > 1)
-            ? throw S3Error.Request("a pattern has at most one *")
+            ? throw S3Error.Request("a pattern may have at most one *")
             : BucketSettings.TextOf(body);
     }
 
@@ -44,7 +44,7 @@ internal static class Cors
         if (call.Named is null)
             throw Bucket.Missing();
         if (!AddHeaders(call))
-            throw new S3Error(403, "AccessForbidden", "no rule of CORS allows this request");
+            throw new S3Error(403, "AccessForbidden", "no CORS rule allows this request");
     }
 
     /// <summary>Adds the CORS response headers and returns whether a rule allows the request.</summary>

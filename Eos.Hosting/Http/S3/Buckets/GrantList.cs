@@ -38,7 +38,7 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
         ).ToList();
         var canned = headers.GetValueOrDefault("x-amz-acl") is { Length: > 0 } given ? given : null;
         if (named.Count > 0)
-            return canned is null ? Create(named) : throw S3Error.Request("there are both x-amz-acl and x-amz-grant");
+            return canned is null ? Create(named) : throw S3Error.Request("x-amz-acl and x-amz-grant cannot be combined");
         (string, S3Right)[]? more = canned switch
         {
             null => null,
@@ -58,7 +58,7 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
     {
         var body = await S3Xml.ReadOptionalAsync(call, "AccessControlPolicy");
         if (In(call.Request.Headers, owner, call.Bucket.Owner.Uid) is { } said)
-            return body is null ? said : throw S3Error.Request("grants are both in the headers and in the body");
+            return body is null ? said : throw S3Error.Request("grants must be in either the headers or the body, not both");
         if (body is null)
             throw new S3Error(400, "MissingSecurityHeader", "the request has no grants");
         return Create(
@@ -102,7 +102,7 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
     private static GrantList Create(IEnumerable<(string, S3Right)> grants) =>
         grants.Distinct().ToImmutableArray() is { Length: <= MaxGrants } all
             ? new(all)
-            : throw new S3Error(400, "MalformedACLError", $"a list has at most {MaxGrants} grants");
+            : throw new S3Error(400, "MalformedACLError", $"an ACL may have at most {MaxGrants} grants");
 
     private static string GranteeOf(string kind, string value) =>
         kind.ToLowerInvariant() switch
@@ -112,8 +112,8 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
             "emailaddress" => throw new S3Error(
                 400,
                 "UnresolvableGrantByEmailAddress",
-                "users are named by their uids"
+                "users must be specified by uid, not by email address"
             ),
-            _ => throw S3Error.Argument($"'{value}' is neither a uid, nor the group {Everybody} or {Users}"),
+            _ => throw S3Error.Argument($"'{value}' is not a uid or one of the groups {Everybody} and {Users}"),
         };
 }

@@ -77,7 +77,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         return await StoreAsync(options, async (path, how) =>
         {
             if (bytes.HasBegun)
-                throw new EosException(Errno.TryAgain, "the key's directory was removed while the bytes came");
+                throw new EosException(Errno.TryAgain, "the key's directory was removed during the upload");
             var stored = await Upload.Client.PutAsync(path, bytes, how, cancel: Call.Cancel);
             await bytes.FinishAsync(Call.Cancel);
             return new(stored, WithSums(attributes, bytes));

@@ -58,7 +58,7 @@ internal static partial class ObjectHeaders
         {
             null or "COPY" => false,
             "REPLACE" => true,
-            _ => throw S3Error.Argument($"{directive} is COPY or REPLACE"),
+            _ => throw S3Error.Argument($"{directive} must be COPY or REPLACE"),
         };
 
     /// <summary>
@@ -177,9 +177,9 @@ internal static partial class ObjectHeaders
         )
             kept["content-encoding"] = string.Join(',', others).Trim();
         if (kept.Keys.FirstOrDefault(name => !IsName(name)) is { } wrong)
-            throw S3Error.Argument($"'{wrong}' is no name for a header");
+            throw S3Error.Argument($"'{wrong}' is not a valid header name");
         if (kept.Sum(one => Encoding.UTF8.GetByteCount(one.Key + one.Value)) > MaxBytes)
-            throw new S3Error(400, "MetadataTooLarge", $"the metadata have more than {MaxBytes} bytes");
+            throw new S3Error(400, "MetadataTooLarge", $"the metadata is larger than {MaxBytes} bytes");
         return [.. kept.Select(one => KeyValuePair.Create(ObjectAttributes.Header + one.Key, one.Value))];
     }
 

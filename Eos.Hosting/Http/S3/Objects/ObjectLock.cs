@@ -18,9 +18,9 @@ internal static class ObjectLock
     public static string Check(Bucket bucket, XElement body)
     {
         if (body.Text("ObjectLockEnabled") != Enabled)
-            throw S3Error.Malformed("ObjectLockEnabled is Enabled");
+            throw S3Error.Malformed("ObjectLockEnabled must be Enabled");
         if (bucket.Versioning != BucketVersioning.Enabled)
-            throw new S3Error(409, "InvalidBucketState", "object lock needs a bucket that keeps versions");
+            throw new S3Error(409, "InvalidBucketState", "object lock requires a bucket with versioning enabled");
         if (body.Element("Rule")?.Element("DefaultRetention") is not { } defaultRetention)
             return Enabled;
         if (
@@ -28,13 +28,13 @@ internal static class ObjectLock
                 is not [{ Name.LocalName: "Days" or "Years" } time]
             || !IsMode(defaultRetention.Text("Mode"))
         )
-            throw S3Error.Malformed("a default has a Mode, and Days or Years");
+            throw S3Error.Malformed("DefaultRetention must have a Mode and either Days or Years");
         var text = $"{defaultRetention.Text("Mode")},{time.Name},{time.Value.Trim()}";
         return DefaultRetention.Parse(text) is null
             ? throw new S3Error(
                 400,
                 "InvalidRetentionPeriod",
-                $"a retention is 1 day to {DefaultRetention.MaxYears} years"
+                $"the retention period must be between 1 day and {DefaultRetention.MaxYears} years"
             )
             : text;
     }
@@ -54,7 +54,7 @@ internal static class ObjectLock
     public static void Require(Bucket bucket)
     {
         if (bucket[Key] is null)
-            throw S3Error.Request("the bucket has no object lock");
+            throw S3Error.Request("object lock is not enabled for the bucket");
     }
 
     /// <summary>Returns the lock attributes that the headers request for a new version.</summary>
@@ -71,7 +71,7 @@ internal static class ObjectLock
             && call.IsGranted(call.Bucket, S3Right.WRITE)
             && !call.IsAllowedByPolicy
         )
-            throw S3Error.Denied("a grant does not allow to lock an object");
+            throw S3Error.Denied("an ACL grant does not allow locking an object");
         if (hold is not null)
             yield return new(ObjectAttributes.LegalHold, HoldOf(hold));
         if ((mode ?? until) is not null)
@@ -81,7 +81,7 @@ internal static class ObjectLock
     }
 
     public static string HoldOf(string? status) =>
-        status is "ON" or "OFF" ? status : throw S3Error.Malformed("a legal hold is ON or OFF");
+        status is "ON" or "OFF" ? status : throw S3Error.Malformed("the legal hold status must be ON or OFF");
 
     public static Retention RetentionOf(string? mode, string? until, DateTimeOffset now)
     {
@@ -95,11 +95,11 @@ internal static class ObjectLock
             )
         )
             throw S3Error.Malformed(
-                $"a retention has a date, and the mode {Retention.Governance} or {Retention.Compliance}"
+                $"retention requires a date and the mode {Retention.Governance} or {Retention.Compliance}"
             );
         return end > now
             ? new(mode == Retention.Compliance, end.ToUnixTimeMilliseconds())
-            : throw S3Error.Argument("a retention ends in the future");
+            : throw S3Error.Argument("the retention date must be in the future");
     }
 
     private static bool IsMode(string? mode) => mode is Retention.Governance or Retention.Compliance;

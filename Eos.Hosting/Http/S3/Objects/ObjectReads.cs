@@ -63,7 +63,7 @@ internal static class ObjectReads
                             ? new XElement(name, sum.Xml, new XElement("ChecksumType", sum.Type))
                             : null,
                         "ObjectParts" => PartsXml(call.Request, file),
-                        _ => throw S3Error.Argument($"'{name}' is no attribute of an object"),
+                        _ => throw S3Error.Argument($"'{name}' is not a valid object attribute"),
                     }
                 )
         );
@@ -91,7 +91,7 @@ internal static class ObjectReads
             call.SetHeader(
                 name,
                 call.Uid is null
-                    ? throw S3Error.Request("only a signed request chooses headers")
+                    ? throw S3Error.Request("only signed requests may override response headers")
                     : ObjectHeaders.Encode(name, request.Query($"response-{name}")!)
             );
         // Sandbox pages, since all ports of a host share the console's cookie. PDF viewers need no sandbox.
@@ -129,7 +129,7 @@ internal static class ObjectReads
         {
             null => null,
             [var one] => one,
-            _ => throw new S3Error(416, "InvalidRange", "the range is outside of the object")
+            _ => throw new S3Error(416, "InvalidRange", "the range is outside the object")
             {
                 Headers = [("Content-Range", $"bytes */{found.Size}")],
             },
@@ -139,7 +139,7 @@ internal static class ObjectReads
     private static ByteSpan? PartOf(S3Call call, FoundObject found)
     {
         if (call.Request.Header("range") is not null)
-            throw S3Error.Request("there are both a range and a partNumber");
+            throw S3Error.Request("Range and partNumber cannot be combined");
         var index = Multipart.PartNumberOf(call.Request) - 1;
         var sizes = PartSizes.Of(found.File);
         if (index >= Math.Max(1, sizes.Count))

@@ -29,7 +29,7 @@ internal static class ObjectRemovals
         var body = await S3Xml.ReadAsync(call, "Delete", S3Xml.MaxListBytes);
         var wanted = body.Elements("Object").ToList();
         if (wanted.Count is 0 or > MaxKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))
-            throw S3Error.Malformed($"a request names 1 to {MaxKeys} keys");
+            throw S3Error.Malformed($"the request must specify 1 to {MaxKeys} keys");
         var results = new XElement[wanted.Count];
         var limits = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = call.Cancel };
         await Parallel.ForAsync(0, wanted.Count, limits, async (index, _) =>

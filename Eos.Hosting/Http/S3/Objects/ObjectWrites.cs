@@ -33,7 +33,7 @@ internal static class ObjectWrites
             && !ObjectHeaders.Replaces(request.Headers, "x-amz-metadata-directive")
             && request.Header("x-amz-storage-class") is null
         )
-            throw S3Error.Request("a copy onto itself must replace the metadata");
+            throw S3Error.Request("copying an object onto itself requires replacing its metadata");
         target = source.TakesVersionIds ? target.WithVersionId($"{Guid.NewGuid()}") : target;
         target = target with { CopyOf = source.Path };
         var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
@@ -70,7 +70,7 @@ internal static class ObjectWrites
             .ToDictionary();
         var terms = PayloadTerms.Of(headers);
         if (wanted is not null && (terms.Checksum ?? wanted).Kind != wanted.Kind)
-            throw S3Error.Request($"the parts of this upload have checksums of {wanted.Kind}");
+            throw S3Error.Request($"the parts of this upload must have {wanted.Kind} checksums");
         return call.OpenBody(terms with { Checksum = terms.Checksum ?? wanted });
     }
 
@@ -79,7 +79,7 @@ internal static class ObjectWrites
     {
         var halves = call.Request.Header("x-amz-copy-source")!.Split("?versionId=", 2);
         if (S3Request.Decode(halves[0]).TrimStart('/').Split('/', 2) is not [{ Length: > 0 } name, { Length: > 0 } key])
-            throw S3Error.Argument("x-amz-copy-source is BUCKET/KEY");
+            throw S3Error.Argument("x-amz-copy-source must be BUCKET/KEY");
         var version = halves is [_, var id] ? id : "";
         var bucket =
             name == call.Bucket.Name

@@ -26,9 +26,9 @@ internal static class TagList
     private static string Of(List<(string Key, string Value)> tags, int max)
     {
         if (tags.Count > max || tags.DistinctBy(tag => tag.Key).Count() < tags.Count)
-            throw new S3Error(400, "InvalidTag", $"there are at most {max} tags, each with a key of its own");
+            throw new S3Error(400, "InvalidTag", $"at most {max} tags are allowed, and their keys must be unique");
         if (tags.Exists(tag => tag.Key.Length is 0 or > 128 || tag.Value.Length > 256))
-            throw new S3Error(400, "InvalidTag", "the key of a tag has 1 to 128 characters, its value at most 256");
+            throw new S3Error(400, "InvalidTag", "a tag key must have 1 to 128 characters, and a tag value at most 256");
         return string.Join(
             '&',
             tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)

@@ -44,7 +44,7 @@ internal sealed class AccessKeys(S3Parts parts)
         if (_known.TryGetValue(id, out var known) && now < known.Until)
             return known.Key;
         var stored = (id.Length is > 0 and <= MaxIdLength ? await ReadAsync(id, http.RequestAborted) : null)
-            ?? throw new S3Error(403, "InvalidAccessKeyId", "there is no such key; see 'eos s3 key ls'");
+            ?? throw new S3Error(403, "InvalidAccessKeyId", "there is no such access key; see 'eos s3 key ls'");
         var user = new Owner(Number(stored, "uid"), Number(stored, "gid"));
         var who = await parts.ClientFor(http, user).AdministerAsync("whoami", "", [], cancel: http.RequestAborted);
         var key = new AccessKey(Text(stored, "secret"), user, Number(who.Records[0], "uid"))
@@ -52,7 +52,7 @@ internal sealed class AccessKeys(S3Parts parts)
             Scope = KeyScope.Parse((stored["scope"] ?? "").Split(' ')),
         };
         if (key.Scope.Expires > 0 && key.Scope.Expires <= now.Seconds)
-            throw new S3Error(403, "InvalidAccessKeyId", "the key has expired");
+            throw new S3Error(403, "InvalidAccessKeyId", "the access key has expired");
         if (_known.Count >= MaxKnown)
             _known.Clear();
         _known[id] = (key, now + Life);

@@ -16,7 +16,7 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
             !header.StartsWith(Scheme, StringComparison.Ordinal)
             || header[Scheme.Length..].Split(':') is not [var id, var value]
         )
-            throw S3Error.Argument($"Authorization is no signature of {SignatureV4.Algorithm}, or of version 2");
+            throw S3Error.Argument($"Authorization must be an {SignatureV4.Algorithm} or version 2 signature");
         Signer.TimeOf(request, now);
         return new(id, request.Header("x-amz-date") is null ? request.Header("date")! : "", value);
     }
@@ -28,7 +28,7 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
             || request.Query("Signature") is not { } value
             || !long.TryParse(request.Query("Expires"), CultureInfo.InvariantCulture, out var end)
         )
-            throw S3Error.Denied("a presigned URL has AWSAccessKeyId, Expires and Signature");
+            throw S3Error.Denied("a presigned URL must have AWSAccessKeyId, Expires and Signature");
         return end > now.ToUnixTimeSeconds()
             ? new(id, request.Query("Expires")!, value)
             : throw S3Error.Denied("Request has expired");

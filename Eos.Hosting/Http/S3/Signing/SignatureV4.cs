@@ -33,7 +33,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
         };
 
         string Field(string name) =>
-            fields.Find(field => field[0] == name) is [_, var value] ? value : throw Malformed($"it has no {name}");
+            fields.Find(field => field[0] == name) is [_, var value] ? value : throw Malformed($"{name} is missing");
     }
 
     public static SignatureV4 OfQuery(S3Request request, DateTimeOffset now)
@@ -49,7 +49,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
                 "X-Amz-Algorithm, -Date or -Expires is not valid"
             );
         if (seconds is < 0 or > MaxSeconds)
-            throw S3Error.Denied($"X-Amz-Expires is at most {MaxSeconds} seconds");
+            throw S3Error.Denied($"X-Amz-Expires must be between 0 and {MaxSeconds} seconds");
         if (now - time >= TimeSpan.FromSeconds(seconds) || time - now > Signer.Skew)
             throw S3Error.Denied(time > now ? "the request is not valid yet" : "Request has expired");
         return Create(Field("Credential"), time, Field("Signature")) with { Covered = Field("SignedHeaders") };
@@ -64,7 +64,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
         var text = time.UtcDateTime.ToString(DateForm, CultureInfo.InvariantCulture);
         return credential.Split('/') is [var id, var day, _, "s3", "aws4_request"] && day == text[..8]
             ? new(id, credential[(id.Length + 1)..], text, value)
-            : throw Malformed("its credential is not KEY/DAY/REGION/s3/aws4_request for the day of the request");
+            : throw Malformed("the credential must be KEY/DAY/REGION/s3/aws4_request, with the day of the request");
     }
 
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

@@ -25,7 +25,7 @@ internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
         var isPresignedV4 = request.Has("X-Amz-Algorithm") || request.Has("X-Amz-Signature");
         var isPresignedV2 = request.Has("AWSAccessKeyId") || request.Has("Signature");
         if (header is not null && (isPresignedV4 || isPresignedV2))
-            throw S3Error.Argument("a request is signed in its header or in its query, not in both");
+            throw S3Error.Argument("a request must be signed in either its header or its query, not both");
         if (isPresignedV4 || header?.StartsWith(SignatureV4.Algorithm, StringComparison.Ordinal) == true)
         {
             var signature = header is null
@@ -52,10 +52,10 @@ internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
     public static DateTimeOffset TimeOf(S3Request request, DateTimeOffset now)
     {
         var time = ParseTime(request.Header("x-amz-date") ?? request.Header("date"))
-            ?? throw S3Error.Denied("a signed request has a valid x-amz-date or Date");
+            ?? throw S3Error.Denied("a signed request must have a valid x-amz-date or Date");
         return (time - now).Duration() <= Skew
             ? time
-            : throw new S3Error(403, "RequestTimeTooSkewed", $"the time of the request is too far from {now:u}");
+            : throw new S3Error(403, "RequestTimeTooSkewed", $"the request time differs too much from the server time {now:u}");
     }
 
     public static DateTimeOffset? ParseTime(string? text) =>

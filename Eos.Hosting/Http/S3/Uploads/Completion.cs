@@ -25,7 +25,7 @@ internal static class Completion
             .Elements("Part")
             .ToList();
         if (named.Count is 0 or > PartSizes.MaxParts)
-            throw S3Error.Malformed($"an upload has 1 to {PartSizes.MaxParts} parts");
+            throw S3Error.Malformed($"an upload must have 1 to {PartSizes.MaxParts} parts");
 
         var upload = await OpenUpload.FindAsync(call);
         var file = await FindCompletedAsync(target)
@@ -108,7 +108,7 @@ internal static class Completion
             S3Request.Number(part.Text("PartNumber"), "PartNumber") ?? throw S3Error.Malformed("PartNumber is missing")
         );
         if (numbers.Zip(numbers.Skip(1)).Any(pair => pair.First > pair.Second))
-            throw new S3Error(400, "InvalidPartOrder", "the parts are not in the order of their numbers");
+            throw new S3Error(400, "InvalidPartOrder", "the parts must be in ascending order of part number");
         var stored = (await upload.ListPartsAsync(OpenUpload.NameOf(1), PartSizes.MaxParts, cancel)).ToDictionary(
             part => (long)part.Number,
             part => part.Part
@@ -126,7 +126,7 @@ internal static class Completion
         }
 
         return parts.SkipLast(1).Any(part => part.Size < LeastPartBytes)
-            ? throw new S3Error(400, "EntityTooSmall", $"each part but the last has at least {LeastPartBytes} bytes")
+            ? throw new S3Error(400, "EntityTooSmall", $"each part except the last must have at least {LeastPartBytes} bytes")
             : parts;
     }
 
@@ -149,7 +149,7 @@ internal static class Completion
             S3Request.Number(request.Header("x-amz-mp-object-size"), "x-amz-mp-object-size") is { } size
             && size != parts.Sum(part => part.Size)
         )
-            throw S3Error.Request("the parts do not have the size that was said");
+            throw S3Error.Request("the total size of the parts does not match x-amz-mp-object-size");
         var tags = parts.SelectMany(part => Convert.FromHexString(ObjectHeaders.Tag(part.File)));
         var all = upload
             .Attributes.SetItem(
@@ -170,11 +170,11 @@ internal static class Completion
             && own.Kind == wanted.Kind
             && System.Buffers.Text.Base64.IsValid(own.Value)
                 ? own.Value
-                : throw S3Error.Request($"a part has no checksum of {wanted.Kind}")
+                : throw S3Error.Request($"a part has no {wanted.Kind} checksum")
         );
         var sum = wanted.Over([.. values.Zip(parts, (value, part) => (Convert.FromBase64String(value), part.Size))]);
         if (said is not null && (said.Kind != sum.Kind || said.Value.Split('-')[0] != sum.Value.Split('-')[0]))
-            throw new S3Error(400, "BadDigest", $"the parts do not have the {said.Kind} that was said");
+            throw new S3Error(400, "BadDigest", $"the parts do not match the declared {said.Kind}");
         all = all.SetItem(ObjectAttributes.Checksum, sum.Text);
         return parts.Count <= MaxPartChecksums && sum.Value.Length < 50
             ? all.SetItem(ObjectAttributes.PartChecksums, string.Join(',', values))

@@ -39,7 +39,7 @@ internal static class FormPolicy
 
         var unnamed = fields.Keys.Except([.. Free, .. ofFields.Select(condition => condition[1][1..])]);
         return unnamed.FirstOrDefault(name => !IsHarmless(name)) is { } extra
-            ? throw S3Error.Denied($"the policy says nothing of the field {extra}")
+            ? throw S3Error.Denied($"the policy has no condition for the field {extra}")
             : (least, max);
     }
 
@@ -52,7 +52,7 @@ internal static class FormPolicy
     private static long Size(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
             ? size
-            : throw Invalid($"'{text}' is no size");
+            : throw Invalid($"'{text}' is not a valid size");
 
     /// <returns>The expiration, and each condition as an operator and two operands.</returns>
     private static (DateTimeOffset Expiration, List<string[]> Conditions) Parse(string policy)
@@ -72,7 +72,7 @@ internal static class FormPolicy
         catch (Exception bad)
             when (bad is JsonException or FormatException or KeyNotFoundException or InvalidOperationException)
         {
-            throw Invalid("it is JSON in base64, with an expiration and conditions");
+            throw Invalid("it must be base64-encoded JSON with an expiration and conditions");
         }
     }
 
@@ -92,6 +92,6 @@ internal static class FormPolicy
             : [];
         return read is ["content-length-range", _, _] or ["eq" or "starts-with", ['$', ..], _]
             ? read
-            : throw Invalid($"{condition} is no condition");
+            : throw Invalid($"{condition} is not a valid condition");
     }
 }

@@ -67,7 +67,7 @@ internal static class FormUpload
             !MediaTypeHeaderValue.TryParse(call.Request.Header("content-type"), out var type)
             || type.Boundary.Length is 0 or > 128
         )
-            throw new S3Error(412, "PreconditionFailed", "a POST to a bucket is multipart/form-data");
+            throw new S3Error(412, "PreconditionFailed", "a POST to a bucket must be multipart/form-data");
         var reader = new MultipartReader(
             HeaderUtilities.RemoveQuotes(type.Boundary).ToString(),
             call.Http.Request.Body,
@@ -94,7 +94,7 @@ internal static class FormUpload
                 );
                 room -= value.Length;
                 if (!fields.TryAdd(name, Encoding.UTF8.GetString(value)))
-                    throw S3Error.Argument($"the form has '{name}' twice");
+                    throw S3Error.Argument($"the form field '{name}' occurs twice");
             }
         }
         catch (EosException tooLarge) when (tooLarge.Why == Errno.FileTooLarge)

@@ -14,7 +14,7 @@ internal static class Multipart
     public static int PartNumberOf(S3Request request) =>
         S3Request.Number(request.Query("partNumber"), "partNumber") is >= 1 and <= PartSizes.MaxParts and var number
             ? (int)number
-            : throw S3Error.Argument($"partNumber is 1 to {PartSizes.MaxParts}");
+            : throw S3Error.Argument($"partNumber must be between 1 and {PartSizes.MaxParts}");
 
     public static async Task BeginAsync(S3Call call)
     {
@@ -132,7 +132,7 @@ internal static class Multipart
             || !long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var last)
             || first > last
         )
-            throw S3Error.Argument("x-amz-copy-source-range is bytes=FIRST-LAST");
-        return last < size ? new(first, last) : throw new S3Error(400, "InvalidRange", $"the source has {size} bytes");
+            throw S3Error.Argument("x-amz-copy-source-range must be bytes=FIRST-LAST");
+        return last < size ? new(first, last) : throw new S3Error(400, "InvalidRange", $"the range is outside the source, which has {size} bytes");
     }
 }
