@@ -9,10 +9,8 @@ public sealed record ClientSettings
 {
     public ClientSettings(TimeSpan firstRetry, TimeSpan lastRetry, TransferSettings transfer)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(firstRetry, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfLessThan(lastRetry, firstRetry);
-        FirstRetry = firstRetry;
-        LastRetry = lastRetry;
+        FirstRetry = SettingRange.Check("eos.client.first-retry", firstRetry, TimeSpan.FromMilliseconds(10));
+        LastRetry = SettingRange.Check("eos.client.last-retry", lastRetry, firstRetry, note: "first-retry");
         Transfer = transfer;
     }
 
@@ -32,11 +30,7 @@ public sealed record ClientSettings
     public TimeSpan Silence
     {
         get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.FromMilliseconds(100));
-            field = value;
-        }
+        init => field = SettingRange.Check("eos.client.silence", value, TimeSpan.FromMilliseconds(100));
     } = TimeSpan.FromSeconds(5);
 
     public TransferSettings Transfer { get; }
@@ -47,16 +41,11 @@ public sealed record TransferSettings
 {
     public TransferSettings(int tries, TimeSpan pause, TimeSpan patience, TimeSpan avoid, long replay)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(tries, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(tries, 100);
-        ArgumentOutOfRangeException.ThrowIfLessThan(pause, TimeSpan.FromMilliseconds(1));
-        ArgumentOutOfRangeException.ThrowIfLessThan(patience, TimeSpan.FromSeconds(1), "timeout");
-        ArgumentOutOfRangeException.ThrowIfNegative(replay);
-        Tries = tries;
-        Pause = pause;
-        Patience = patience;
+        Tries = SettingRange.Check("eos.client.transfer.tries", tries, 1, 100);
+        Pause = SettingRange.Check("eos.client.transfer.pause", pause, TimeSpan.FromMilliseconds(1));
+        Patience = SettingRange.Check("eos.client.transfer.timeout", patience, TimeSpan.FromSeconds(1));
         Avoid = avoid;
-        Replay = replay;
+        Replay = SettingRange.Check("eos.client.transfer.replay", replay, 0, format: SettingRange.FormatSize);
     }
 
     public static TransferSettings From(Settings s) =>

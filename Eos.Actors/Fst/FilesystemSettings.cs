@@ -18,21 +18,18 @@ public sealed record FilesystemSettings
         SweepSettings sweep
     )
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(filesystems);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(filesystems, 1000);
-        ArgumentOutOfRangeException.ThrowIfLessThan(reportInterval, TimeSpan.FromMilliseconds(100));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(reportInterval, TimeSpan.FromMinutes(1));
-        ArgumentOutOfRangeException.ThrowIfLessThan(retryInterval, TimeSpan.FromMilliseconds(100));
-        ArgumentOutOfRangeException.ThrowIfLessThan(settleTimeout, TimeSpan.FromMilliseconds(100));
-        ArgumentOutOfRangeException.ThrowIfLessThan(dropsInFlight, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(snapshotEvery, 10);
-        Filesystems = filesystems;
+        Filesystems = SettingRange.Check("eos.fst.filesystems", filesystems, 0, 1000);
         Headroom = headroom;
-        ReportInterval = reportInterval;
-        RetryInterval = retryInterval;
-        SettleTimeout = settleTimeout;
-        DropsInFlight = dropsInFlight;
-        SnapshotEvery = snapshotEvery;
+        ReportInterval = SettingRange.Check(
+            "eos.fst.report-interval",
+            reportInterval,
+            TimeSpan.FromMilliseconds(100),
+            TimeSpan.FromMinutes(1)
+        );
+        RetryInterval = SettingRange.Check("eos.fst.retry-interval", retryInterval, TimeSpan.FromMilliseconds(100));
+        SettleTimeout = SettingRange.Check("eos.fst.settle-timeout", settleTimeout, TimeSpan.FromMilliseconds(100));
+        DropsInFlight = SettingRange.Check("eos.fst.drops-in-flight", dropsInFlight, 1);
+        SnapshotEvery = SettingRange.Check("eos.fst.snapshot-every", snapshotEvery, 10);
         Sweep = sweep;
     }
 
@@ -59,9 +56,14 @@ public sealed record FilesystemSettings
         {
             LeaveTimeout = s.Duration("leave-timeout"),
             InterruptedLife = s.Duration("interrupted-ttl"),
-            ItemBytes = s.Bytes("pack-up-to") is >= 0 and <= PackFrame.MaxBytes and var bytes
-                ? (int)bytes
-                : throw new ArgumentOutOfRangeException(nameof(s), "pack-up-to must be 0 .. 256 KiB"),
+            ItemBytes = (int)
+                SettingRange.Check(
+                    "eos.fst.pack-up-to",
+                    s.Bytes("pack-up-to"),
+                    0,
+                    PackFrame.MaxBytes,
+                    format: SettingRange.FormatSize
+                ),
         };
 
     /// <summary>The number of filesystems per node, each in its own folder.</summary>
@@ -96,14 +98,14 @@ public sealed record RestoreSettings
 {
     public RestoreSettings(int inFlight, int waiting, int tries, TimeSpan retryInterval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(inFlight, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(waiting, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(tries, 0);
-        ArgumentOutOfRangeException.ThrowIfLessThan(retryInterval, TimeSpan.FromMilliseconds(10));
-        InFlight = inFlight;
-        Waiting = waiting;
-        Tries = tries;
-        RetryInterval = retryInterval;
+        InFlight = SettingRange.Check("eos.fst.restore.in-flight", inFlight, 1);
+        Waiting = SettingRange.Check("eos.fst.restore.waiting", waiting, 1);
+        Tries = SettingRange.Check("eos.fst.restore.tries", tries, 0);
+        RetryInterval = SettingRange.Check(
+            "eos.fst.restore.retry-interval",
+            retryInterval,
+            TimeSpan.FromMilliseconds(10)
+        );
     }
 
     public static RestoreSettings From(Settings s) =>
@@ -128,13 +130,13 @@ public sealed record SweepSettings
 {
     public SweepSettings(int batch, int questionsInFlight, TimeSpan retryInterval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(batch, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(batch, 1000);
-        ArgumentOutOfRangeException.ThrowIfLessThan(questionsInFlight, 1, "queries-in-flight");
-        ArgumentOutOfRangeException.ThrowIfLessThan(retryInterval, TimeSpan.FromMilliseconds(100));
-        Batch = batch;
-        QuestionsInFlight = questionsInFlight;
-        RetryInterval = retryInterval;
+        Batch = SettingRange.Check("eos.fst.sweep.batch", batch, 1, 1000);
+        QuestionsInFlight = SettingRange.Check("eos.fst.sweep.queries-in-flight", questionsInFlight, 1);
+        RetryInterval = SettingRange.Check(
+            "eos.fst.sweep.retry-interval",
+            retryInterval,
+            TimeSpan.FromMilliseconds(100)
+        );
     }
 
     public static SweepSettings From(Settings s) =>

@@ -11,13 +11,17 @@ public sealed record InstanceSettings
 {
     public InstanceSettings(TimeSpan pollInterval, TimeSpan changeTimeout, int logSize)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(pollInterval, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfLessThan(changeTimeout, TimeSpan.FromMilliseconds(100));
-        ArgumentOutOfRangeException.ThrowIfLessThan(logSize, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(logSize, 10_000);
-        PollInterval = pollInterval;
-        ChangeTimeout = changeTimeout;
-        LogSize = logSize;
+        PollInterval = SettingRange.Check(
+            "eos.configuration.poll-interval",
+            pollInterval,
+            TimeSpan.FromMilliseconds(10)
+        );
+        ChangeTimeout = SettingRange.Check(
+            "eos.configuration.change-timeout",
+            changeTimeout,
+            TimeSpan.FromMilliseconds(100)
+        );
+        LogSize = SettingRange.Check("eos.configuration.log-size", logSize, 1, 10_000);
     }
 
     public static InstanceSettings From(Settings s) =>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Journal;
@@ -21,24 +20,14 @@ public sealed record KvClientSettings(
 {
     public static KvClientSettings From(Settings s)
     {
-        var settings = new KvClientSettings(
-            s.Bytes("batch-size"),
-            s.Duration("timeout"),
-            s.Duration("max-timeout"),
-            s.Duration("pause"),
-            s.Duration("tick")
+        var maxTimeout = s.Duration("max-timeout");
+        return new KvClientSettings(
+            s.Bytes("batch-size", 1 << 10, 2 << 20),
+            s.Duration("timeout", TimeSpan.FromMilliseconds(10), maxTimeout, "at most max-timeout"),
+            maxTimeout,
+            s.Duration("pause", TimeSpan.FromMilliseconds(1)),
+            s.Duration("tick", TimeSpan.FromMilliseconds(1))
         );
-        JournalSettings.Must(
-            settings.BatchBytes is >= 1 << 10 and <= 1 << 21,
-            "client.batch-size must be 1 KiB .. 2 MiB"
-        );
-        JournalSettings.Must(
-            settings.Patience >= TimeSpan.FromMilliseconds(10) && settings.Patience <= settings.MostPatience,
-            "client.timeout must be 10ms .. max-timeout"
-        );
-        JournalSettings.Must(settings.Pause >= TimeSpan.FromMilliseconds(1), "client.pause must be at least 1ms");
-        JournalSettings.Must(settings.Tick >= TimeSpan.FromMilliseconds(1), "client.tick must be at least 1ms");
-        return settings;
     }
 
     /// <summary>Returns the timeout for the given attempt, counted from 1.</summary>
@@ -58,16 +47,12 @@ public sealed record SessionSettings(TimeSpan Duration, TimeSpan Renewal, double
 {
     public static SessionSettings From(Settings s, double clockDrift)
     {
-        var settings = new SessionSettings(s.Duration("duration"), s.Duration("renew-interval"), clockDrift);
-        JournalSettings.Must(
-            settings.Renewal >= TimeSpan.FromMilliseconds(10),
-            "session.renew-interval must be at least 10ms"
+        var renewal = s.Duration("renew-interval", TimeSpan.FromMilliseconds(10));
+        return new SessionSettings(
+            s.Duration("duration", 2 * renewal, TimeSpan.FromMinutes(10), "at least twice renew-interval"),
+            renewal,
+            clockDrift
         );
-        JournalSettings.Must(
-            settings.Duration >= 2 * settings.Renewal && settings.Duration <= TimeSpan.FromMinutes(10),
-            "session.duration must be two renew-intervals .. 10min"
-        );
-        return settings;
     }
 
     /// <summary>How long a lease can be relied on after its request was sent, allowing for clock drift.</summary>
@@ -93,29 +78,14 @@ public sealed record JournalSettings(
 {
     public static JournalSettings From(Settings s)
     {
-        var settings = new JournalSettings(
-            (int)s.Bytes("entry-size"),
-            (int)s.Bytes("max-write"),
-            (int)s.Bytes("page-size"),
-            (int)s.Bytes("chunk-size"),
-            s.Int("chunks-in-flight"),
-            s.Duration("timeout")
+        var entrySize = s.Bytes("entry-size", 1 << 10, 1 << 20);
+        return new JournalSettings(
+            (int)entrySize,
+            (int)s.Bytes("max-write", entrySize, 1 << 20, "at least entry-size"),
+            (int)s.Bytes("page-size", 1 << 10, 1 << 20),
+            (int)s.Bytes("chunk-size", 1 << 10, 1 << 20),
+            s.Int("chunks-in-flight", 1, 64),
+            s.Duration("timeout", TimeSpan.FromSeconds(1))
         );
-        Must(settings.EntryBytes is >= 1 << 10 and <= 1 << 20, "entry-size must be 1 KiB .. 1 MiB");
-        Must(
-            settings.MostBytes >= settings.EntryBytes && settings.MostBytes <= 1 << 20,
-            "max-write must be entry-size .. 1 MiB"
-        );
-        Must(settings.PageBytes is >= 1 << 10 and <= 1 << 20, "page-size must be 1 KiB .. 1 MiB");
-        Must(settings.ChunkBytes is >= 1 << 10 and <= 1 << 20, "chunk-size must be 1 KiB .. 1 MiB");
-        Must(settings.ChunksInFlight is >= 1 and <= 64, "chunks-in-flight must be 1 .. 64");
-        Must(settings.Patience >= TimeSpan.FromSeconds(1), "timeout must be at least 1s");
-        return settings;
-    }
-
-    internal static void Must(bool holds, string law)
-    {
-        if (!holds)
-            throw new ConfigurationException($"eos.journal.{law}");
     }
 }

@@ -10,11 +10,9 @@ public sealed record LogSettings
 {
     public LogSettings(int lines, string level)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(lines, 0);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(lines, 1_000_000);
         if (level.Length > 0)
             Logging.LogLevelFor(level);
-        Lines = lines;
+        Lines = SettingRange.Check("eos.log.lines", lines, 0, 1_000_000);
         Level = level;
     }
 

@@ -34,35 +34,18 @@ public sealed record FormationSettings(
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static FormationSettings From(Settings s, Settings names)
     {
-        var settings = new FormationSettings(
-            s.Duration("seed-lease"),
-            s.Duration("poll-interval"),
-            s.Duration("member-poll-interval"),
-            s.Duration("join-timeout"),
-            s.Duration("watch-min"),
-            s.Duration("watch-max"),
-            s.Int("partition-polls"),
-            s.Duration("isolation"),
-            names.Int("shards")
+        var poll = s.Duration("poll-interval", TimeSpan.FromMilliseconds(10));
+        var watchMin = s.Duration("watch-min", TimeSpan.FromMilliseconds(10));
+        return new FormationSettings(
+            s.Duration("seed-lease", TimeSpan.FromSeconds(1)),
+            poll,
+            s.Duration("member-poll-interval", poll, note: "poll-interval"),
+            s.Duration("join-timeout", poll, note: "poll-interval"),
+            watchMin,
+            s.Duration("watch-max", watchMin, note: "watch-min"),
+            s.Int("partition-polls", 2),
+            s.Duration("isolation", TimeSpan.FromSeconds(1)),
+            names.Int("shards", 1, 65536)
         );
-        Must(settings.SeedLease >= TimeSpan.FromSeconds(1), "seed-lease: 1s ..");
-        Must(settings.Look >= TimeSpan.FromMilliseconds(10), "poll-interval: 10ms ..");
-        Must(settings.MemberLook >= settings.Look, "member-poll-interval: poll-interval ..");
-        Must(settings.Patience >= settings.Look, "join-timeout: poll-interval ..");
-        Must(
-            settings.ShortestWatch >= TimeSpan.FromMilliseconds(10) && settings.LongestWatch >= settings.ShortestWatch,
-            "watch-min: 10ms .. watch-max"
-        );
-        Must(settings.CutLooks >= 2, "partition-polls: 2 ..");
-        Must(settings.Isolation >= TimeSpan.FromSeconds(1), "isolation: 1s ..");
-        if (settings.Shards is < 1 or > 65536)
-            throw new ConfigurationException("eos.namespace.shards: 1 .. 65536");
-        return settings;
-    }
-
-    private static void Must(bool holds, string law)
-    {
-        if (!holds)
-            throw new ConfigurationException($"eos.formation.{law}");
     }
 }

@@ -24,24 +24,14 @@ public sealed record MasterSettings(
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static MasterSettings From(Settings s, Settings raft)
     {
-        var settings = new MasterSettings(
-            s.Duration("lease"),
-            s.Duration("retry-interval"),
-            s.Duration("move-timeout"),
-            s.Duration("leave-timeout"),
-            s.Int("log-lines"),
+        var lease = s.Duration("lease", TimeSpan.FromSeconds(1));
+        return new MasterSettings(
+            lease,
+            s.Duration("retry-interval", TimeSpan.FromMilliseconds(10), lease / 4, "at most a quarter of lease"),
+            s.Duration("move-timeout", TimeSpan.FromSeconds(1)),
+            s.Duration("leave-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(5)),
+            s.Int("log-lines", 1, 100_000),
             raft.Real("clock-drift")
         );
-        if (settings.Lease < TimeSpan.FromSeconds(1))
-            throw new ConfigurationException("eos.master.lease: 1s ..");
-        if (settings.Retry < TimeSpan.FromMilliseconds(10) || settings.Retry > settings.Lease / 4)
-            throw new ConfigurationException("eos.master.retry-interval: 10ms .. a quarter of eos.master.lease");
-        if (settings.MoveTimeout < TimeSpan.FromSeconds(1))
-            throw new ConfigurationException("eos.master.move-timeout: 1s ..");
-        if (settings.LeaveTimeout < TimeSpan.FromMilliseconds(10) || settings.LeaveTimeout > TimeSpan.FromSeconds(5))
-            throw new ConfigurationException("eos.master.leave-timeout: 10ms .. 5s");
-        if (settings.LogLines is < 1 or > 100_000)
-            throw new ConfigurationException("eos.master.log-lines: 1 .. 100000");
-        return settings;
     }
 }

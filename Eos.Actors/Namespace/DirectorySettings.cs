@@ -17,22 +17,24 @@ public sealed record DirectorySettings
         TimeSpan handoverInterval
     )
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(openExpiry, TimeSpan.FromSeconds(1));
-        ArgumentOutOfRangeException.ThrowIfLessThan(sealTimeout, TimeSpan.FromMilliseconds(100));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(sealTimeout, TimeSpan.FromMinutes(5));
-        ArgumentOutOfRangeException.ThrowIfLessThan(tickInterval, TimeSpan.FromMilliseconds(100));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(fileMode, 0xfff);
-        ArgumentOutOfRangeException.ThrowIfNegative(fileMode);
-        ArgumentOutOfRangeException.ThrowIfLessThan(ordersPerTick, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(snapshotEvery, 10);
-        ArgumentOutOfRangeException.ThrowIfLessThan(handoverInterval, TimeSpan.FromMilliseconds(10));
-        HandoverInterval = handoverInterval;
-        OpenExpiry = openExpiry;
-        SealTimeout = sealTimeout;
-        TickInterval = tickInterval;
-        FileMode = fileMode;
-        OrdersPerTick = ordersPerTick;
-        SnapshotEvery = snapshotEvery;
+        HandoverInterval = SettingRange.Check(
+            "eos.namespace.handover-interval",
+            handoverInterval,
+            TimeSpan.FromMilliseconds(10)
+        );
+        OpenExpiry = SettingRange.Check("eos.namespace.open-expiry", openExpiry, TimeSpan.FromSeconds(1));
+        SealTimeout = SettingRange.Check(
+            "eos.namespace.seal-timeout",
+            sealTimeout,
+            TimeSpan.FromMilliseconds(100),
+            TimeSpan.FromMinutes(5)
+        );
+        TickInterval = SettingRange.Check("eos.namespace.tick-interval", tickInterval, TimeSpan.FromMilliseconds(100));
+        FileMode = SettingRange.Check("eos.namespace.file-mode", fileMode, 0, 0xfff, format: mode =>
+            Convert.ToString(mode, 8)
+        );
+        OrdersPerTick = SettingRange.Check("eos.namespace.orders-per-tick", ordersPerTick, 1);
+        SnapshotEvery = SettingRange.Check("eos.namespace.snapshot-every", snapshotEvery, 10);
     }
 
     public static DirectorySettings From(Settings s) =>
@@ -78,11 +80,9 @@ public sealed record DirectorySettings
     internal TimeSpan? RestAfter
     {
         get;
-        init
-        {
-            if (value is { } time)
-                ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.FromMilliseconds(10), "rest-after");
-            field = value;
-        }
+        init =>
+            field = value is { } time
+                ? SettingRange.Check("eos.namespace.rest-after", time, TimeSpan.FromMilliseconds(10))
+                : null;
     }
 }

@@ -9,11 +9,9 @@ public sealed record WakeSettings
 {
     public WakeSettings(TimeSpan reports, TimeSpan deletions, TimeSpan stripes)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(deletions, TimeSpan.FromSeconds(1));
-        ArgumentOutOfRangeException.ThrowIfLessThan(stripes, TimeSpan.FromSeconds(1));
         Reports = reports;
-        Deletions = deletions;
-        Stripes = stripes;
+        Deletions = SettingRange.Check("eos.namespace.deletion-interval", deletions, TimeSpan.FromSeconds(1));
+        Stripes = SettingRange.Check("eos.namespace.stripe-interval", stripes, TimeSpan.FromSeconds(1));
     }
 
     public static WakeSettings From(Settings s) =>

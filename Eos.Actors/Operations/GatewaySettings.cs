@@ -19,7 +19,9 @@ public sealed record GatewaySettings
         Instance =
             instance.Length > 0 && instance.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
                 ? instance
-                : throw new ArgumentException($"eos.instance must consist of letters, digits, - and _, but is '{instance}'");
+                : throw new ArgumentException(
+                    $"eos.instance must be a name of letters, digits, - and _, but is '{instance}'"
+                );
         OfflineAfter = offlineAfter;
         Geotag = geotag;
         PathCacheTtl = AtLeast(s, "path-cache-ttl", TimeSpan.Zero);
@@ -37,9 +39,14 @@ public sealed record GatewaySettings
             ? width
             : Math.Clamp(Environment.ProcessorCount / 2, 1, MaxByProcessors);
         WalkWindow = Between(s, "walk-window", 1, 1024);
-        WalkPart = (int)s.Bytes("walk-part") is var part and >= 1024 and <= 100_000
-            ? part
-            : throw new ArgumentOutOfRangeException(nameof(s), "walk-part must be 1 KiB to 100 kB");
+        WalkPart = (int)
+            SettingRange.Check(
+                "eos.gateway.walk-part",
+                s.Bytes("walk-part"),
+                1024,
+                100_000,
+                format: SettingRange.FormatSize
+            );
         RecycleInterval = AtLeast(s, "recycle-interval", TimeSpan.FromMilliseconds(100));
         WalkPause = AtLeast(s, "walk-pause", TimeSpan.FromMilliseconds(10));
         FindFiles = (ulong)Between(s, "find-files", 0, int.MaxValue);
@@ -61,7 +68,9 @@ public sealed record GatewaySettings
         var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
         var checksum = ChecksumNames.TryParse(s.Text("checksum"), out var type)
             ? type
-            : throw new ArgumentException($"unknown checksum '{s.Text("checksum")}'");
+            : throw new ArgumentException(
+                $"eos.gateway.checksum must name a checksum such as adler, but is '{s.Text("checksum")}'"
+            );
         Usual = new LayoutChoice(
             replicas == 1 ? LayoutType.Plain : LayoutType.Replica,
             replicas,
@@ -174,17 +183,9 @@ public sealed record GatewaySettings
 
     public ulong MaxFileSize { get; }
 
-    private static int Between(Settings s, string key, int min, int max)
-    {
-        var value = s.Int(key);
-        return value >= min && value <= max
-            ? value
-            : throw new ArgumentOutOfRangeException(key, value, $"must be {min} to {max}");
-    }
+    private static int Between(Settings s, string key, int min, int max) =>
+        SettingRange.Check(s.FullName(key), s.Int(key), min, max);
 
-    private static TimeSpan AtLeast(Settings s, string key, TimeSpan min)
-    {
-        var value = s.Duration(key);
-        return value >= min ? value : throw new ArgumentOutOfRangeException(key, value, $"must be at least {min}");
-    }
+    private static TimeSpan AtLeast(Settings s, string key, TimeSpan min) =>
+        SettingRange.Check(s.FullName(key), s.Duration(key), min);
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using Akka.Configuration;
 using Eos.Kernel;
 
 namespace Eos.Raft;
@@ -32,70 +31,47 @@ public sealed record QdbSettings(
 
     public static QdbSettings From(Settings s)
     {
+        var maxEntry = s.Bytes("max-entry", 1 << 10, 64 << 20);
         var settings = new QdbSettings(
             s.Text("group"),
             s.Text("cluster"),
             [.. s.Texts("members").Select(m => new MemberId(m))],
             s.Text("myself"),
-            s.Duration("handshake-interval"),
-            s.Duration("hand-over-timeout"),
-            (ulong)s.Int("digest-interval"),
+            s.Duration("handshake-interval", TimeSpan.FromMilliseconds(50), TimeSpan.FromMinutes(1)),
+            s.Duration("hand-over-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(5)),
+            s.InRange("digest-interval", (ulong)s.Int("digest-interval"), 16UL),
             new QdbLimits(
-                s.Bytes("batch-size"),
-                s.Bytes("max-entry"),
-                s.Int("max-waiting"),
-                s.Bytes("max-waiting-size"),
-                s.Int("unstored-batches"),
-                s.Bytes("apply-ahead"),
-                (int)s.Bytes("chunk-size")
+                s.Bytes("batch-size", 1 << 10, 4 << 20),
+                maxEntry,
+                s.Int("max-waiting", 1),
+                s.Bytes("max-waiting-size", maxEntry, note: "max-entry"),
+                s.Int("unstored-batches", 1, 1000),
+                s.Bytes("apply-ahead", 64 << 10),
+                (int)s.Bytes("chunk-size", 4 << 10, 3 << 20)
             )
             {
-                ChunksInFlight = s.Int("chunks-in-flight"),
+                ChunksInFlight = s.Int("chunks-in-flight", 1, 1024),
             }
         )
         {
             Reserve = s.Bytes("reserve"),
             VerifyAtStart = s.Bytes("verify-at-start"),
         };
-        settings.Check();
+        settings.CheckNames(s);
         return settings;
     }
 
-    private void Check()
+    private void CheckNames(Settings s)
     {
-        Must(
-            Group.Length > 0 && Group.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'),
-            "group must be letters, digits, - and _"
-        );
-        Must(Members.Distinct().Count() == Members.Length, "members must not contain duplicates");
-        foreach (var member in Members.Concat(Myself.Length > 0 ? [new MemberId(Myself)] : []))
-            Must(
-                member.Value.LastIndexOf(':') is > 0 and var at && ushort.TryParse(member.Value.AsSpan(at + 1), out _),
-                $"'{member}' is not a valid host:port"
-            );
-        Must(
-            HandshakeInterval >= TimeSpan.FromMilliseconds(50) && HandshakeInterval <= TimeSpan.FromMinutes(1),
-            "handshake-interval must be 50ms .. 1min"
-        );
-        Must(
-            HandOverTimeout >= TimeSpan.FromMilliseconds(10) && HandOverTimeout <= TimeSpan.FromSeconds(5),
-            "hand-over-timeout must be 10ms .. 5s"
-        );
-        Must(DigestInterval >= 16, "digest-interval must be at least 16");
-        Must(Limits.BatchSize is >= 1024 and <= 4 << 20, "batch-size must be 1 KiB .. 4 MiB");
-        Must(Limits.MaxEntry is >= 1024 and <= 64 << 20, "max-entry must be 1 KiB .. 64 MiB");
-        Must(Limits.MaxWaiting >= 1, "max-waiting must be at least 1");
-        Must(Limits.MaxWaitingSize >= Limits.MaxEntry, "max-waiting-size must hold one max-entry");
-        Must(Limits.UnstoredBatches is >= 1 and <= 1000, "unstored-batches must be 1 .. 1000");
-        Must(Limits.ApplyAhead >= 64 << 10, "apply-ahead must be at least 64 KiB");
-        Must(Limits.ChunkSize is >= 4 << 10 and <= 3 << 20, "chunk-size must be 4 KiB .. 3 MiB");
-        Must(Limits.ChunksInFlight is >= 1 and <= 1024, "chunks-in-flight must be 1 .. 1024");
-    }
+        if (Group.Length == 0 || !Group.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            throw s.Invalid("group", "a name of letters, digits, - and _", Group);
+        if (Members.Distinct().Count() < Members.Length || !Members.All(member => HasPort(member.Value)))
+            throw s.Invalid("members", "a list of different HOST:PORT addresses", string.Join(", ", Members));
+        if (Myself.Length > 0 && !HasPort(Myself))
+            throw s.Invalid("myself", "HOST:PORT", Myself);
 
-    private static void Must(bool holds, string law)
-    {
-        if (!holds)
-            throw new ConfigurationException($"eos.qdb: {law}");
+        static bool HasPort(string address) =>
+            address.LastIndexOf(':') is > 0 and var at && ushort.TryParse(address.AsSpan(at + 1), out _);
     }
 }
 

@@ -42,19 +42,34 @@ public sealed record RaftSettings(
     public static RaftSettings From(Settings s, string preset)
     {
         var times = s.Section("presets").Section(preset);
-        var settings = new RaftSettings(
-            times.Duration("election-timeout-min"),
-            times.Duration("election-timeout-max"),
-            times.Duration("heartbeat-interval"),
-            s.Real("clock-drift"),
-            s.Int("window"),
-            (ulong)s.Bytes("message-size"),
-            (ulong)s.Int("keep-entries"),
-            s.Int("tail-batches"),
-            s.Bytes("tail-size"),
-            (ulong)s.Int("promote-within")
+        var electionMin = times.Duration(
+            "election-timeout-min",
+            TimeSpan.FromMilliseconds(20),
+            TimeSpan.FromMinutes(1)
         );
-        settings.Check();
+        var settings = new RaftSettings(
+            electionMin,
+            times.Duration(
+                "election-timeout-max",
+                electionMin * 1.25,
+                TimeSpan.FromMinutes(5),
+                "at least a quarter more than election-timeout-min, to avoid split votes"
+            ),
+            times.Duration("heartbeat-interval", TimeSpan.FromMilliseconds(1)),
+            s.Real("clock-drift", 0, 0.25),
+            s.Int("window", 1, 10_000),
+            (ulong)s.Bytes("message-size", 1 << 10, 64 << 20),
+            (ulong)s.Int("keep-entries", 0),
+            s.Int("tail-batches", 16, 1_000_000),
+            s.Bytes("tail-size", 1 << 20),
+            (ulong)s.Int("promote-within", 1)
+        );
+        if (settings.LeaseDuration <= settings.Heartbeat * (1 + settings.ClockDrift))
+            throw times.Invalid(
+                "election-timeout-min",
+                $"longer than heartbeat-interval ({SettingRange.Format(settings.Heartbeat)}) plus the clock drift",
+                SettingRange.Format(electionMin)
+            );
         return settings;
     }
 
@@ -76,38 +91,6 @@ public sealed record RaftSettings(
             return Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(text)).AsSpan(0, 8));
         }
     }
-
-    private void Check()
-    {
-        Must(Heartbeat >= TimeSpan.FromMilliseconds(1), "heartbeat-interval must be at least 1ms");
-        Must(
-            ElectionMin >= TimeSpan.FromMilliseconds(20) && ElectionMin <= TimeSpan.FromMinutes(1),
-            "election-timeout-min must be 20ms .. 1min"
-        );
-        Must(
-            ElectionMax >= ElectionMin * 1.25,
-            "election-timeout-max must exceed election-timeout-min by a quarter, or votes split for ever"
-        );
-        Must(ElectionMax <= TimeSpan.FromMinutes(5), "election-timeout-max must not exceed 5min");
-        Must(ClockDrift is >= 0 and <= 0.25, "clock-drift must be 0 .. 0.25");
-        Must(
-            LeaseDuration > Heartbeat * (1 + ClockDrift),
-            "election-timeout-min must exceed heartbeat-interval by more than twice the clock-drift, or no "
-                + "heartbeat comes in time"
-        );
-        Must(Window is >= 1 and <= 10_000, "window must be 1 .. 10000");
-        Must(MessageBytes is >= 1024 and <= 64 << 20, "message-size must be 1 KiB .. 64 MiB");
-        Must(KeepEntries <= int.MaxValue, "keep-entries must not be negative");
-        Must(TailEntries is >= 16 and <= 1_000_000, "tail-batches must be 16 .. 1000000");
-        Must(TailBytes >= 1 << 20, "tail-size must be at least 1 MiB");
-        Must(PromoteWithin is >= 1 and <= int.MaxValue, "promote-within must be at least 1");
-    }
-
-    private static void Must(bool holds, string law)
-    {
-        if (!holds)
-            throw new ConfigurationException($"eos.raft: {law}");
-    }
 }
 
 /// <summary>The settings of the log file, from <c>eos.raft.log</c>.</summary>
@@ -118,20 +101,11 @@ public sealed record RaftSettings(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLogSettings(TimeSpan RetryInterval, long CheckpointAfter, TimeSpan LockWait, long KeepBytes)
 {
-    public static RaftLogSettings From(Settings s)
-    {
-        var settings = new RaftLogSettings(
-            s.Duration("retry-interval"),
-            s.Bytes("checkpoint-after"),
+    public static RaftLogSettings From(Settings s) =>
+        new(
+            s.Duration("retry-interval", TimeSpan.FromMilliseconds(10)),
+            s.Bytes("checkpoint-after", 64 << 10, 1 << 30),
             s.Duration("lock-wait"),
-            s.Bytes("keep-size")
+            s.Bytes("keep-size", 64 << 10)
         );
-        if (settings.RetryInterval < TimeSpan.FromMilliseconds(10))
-            throw new ConfigurationException("eos.raft.log.retry-interval must be at least 10ms");
-        if (settings.CheckpointAfter is < 64 << 10 or > 1 << 30)
-            throw new ConfigurationException("eos.raft.log.checkpoint-after must be 64 KiB .. 1 GiB");
-        if (settings.KeepBytes < 64 << 10)
-            throw new ConfigurationException("eos.raft.log.keep-size must be at least 64 KiB");
-        return settings;
-    }
 }

@@ -9,13 +9,9 @@ public sealed record RouteSettings
 {
     public RouteSettings(TimeSpan pollInterval, TimeSpan probeTimeout, int mostProbes)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(pollInterval, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfLessThan(probeTimeout, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfLessThan(mostProbes, 1, "max-probes");
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(mostProbes, 1000, "max-probes");
-        PollInterval = pollInterval;
-        ProbeTimeout = probeTimeout;
-        MostProbes = mostProbes;
+        PollInterval = SettingRange.Check("eos.routes.poll-interval", pollInterval, TimeSpan.FromMilliseconds(10));
+        ProbeTimeout = SettingRange.Check("eos.routes.probe-timeout", probeTimeout, TimeSpan.FromMilliseconds(10));
+        MostProbes = SettingRange.Check("eos.routes.max-probes", mostProbes, 1, 1000);
     }
 
     public static RouteSettings From(Settings s) =>

@@ -9,17 +9,11 @@ public sealed record UpkeepSettings
 {
     public UpkeepSettings(TimeSpan settle, TimeSpan nodeTimeout, long minEvents, int mostAtOnce, TimeSpan patience)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(minEvents, 1);
-        ArgumentOutOfRangeException.ThrowIfLessThan(mostAtOnce, 1, "max-concurrent");
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(mostAtOnce, 1000, "max-concurrent");
-        ArgumentOutOfRangeException.ThrowIfLessThan(patience, TimeSpan.FromSeconds(1), "timeout");
-        MinEvents = minEvents;
-        MostAtOnce = mostAtOnce;
-        Patience = patience;
-        ArgumentOutOfRangeException.ThrowIfLessThan(settle, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfLessThan(nodeTimeout, TimeSpan.FromSeconds(1));
-        Settle = settle;
-        NodeTimeout = nodeTimeout;
+        MinEvents = SettingRange.Check("eos.upkeep.min-events", minEvents, 1);
+        MostAtOnce = SettingRange.Check("eos.upkeep.max-concurrent", mostAtOnce, 1, 1000);
+        Patience = SettingRange.Check("eos.upkeep.timeout", patience, TimeSpan.FromSeconds(1));
+        Settle = SettingRange.Check("eos.upkeep.settle", settle, TimeSpan.Zero);
+        NodeTimeout = SettingRange.Check("eos.upkeep.node-timeout", nodeTimeout, TimeSpan.FromSeconds(1));
     }
 
     public static UpkeepSettings From(Settings s) =>

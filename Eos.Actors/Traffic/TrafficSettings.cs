@@ -7,12 +7,8 @@ namespace Eos.Traffic;
 /// <param name="Keep">How long the files are kept.</param>
 internal sealed record TrafficSettings(string Folder, TimeSpan Keep)
 {
-    public static TrafficSettings From(Settings s)
-    {
-        var keep = s.Duration("keep");
-        ArgumentOutOfRangeException.ThrowIfLessThan(keep, TimeSpan.FromDays(1));
-        return new TrafficSettings(s.Text("folder"), keep);
-    }
+    public static TrafficSettings From(Settings s) =>
+        new(s.Text("folder"), SettingRange.Check("eos.io.keep", s.Duration("keep"), TimeSpan.FromDays(1)));
 
     /// <summary>Deletes the files in a subfolder that were last written more than <c>Keep</c> ago.</summary>
     public void Prune(string below, Instant now)

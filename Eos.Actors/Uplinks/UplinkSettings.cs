@@ -13,12 +13,8 @@ internal sealed record UplinkSettings(TimeSpan Interval, int Silence, int Isolat
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static UplinkSettings From(Settings s, Settings formation)
     {
-        var interval = s.Duration("heartbeat-interval");
-        var silence = s.Duration("silence");
-        if (interval < TimeSpan.FromMilliseconds(50) || interval > TimeSpan.FromSeconds(2))
-            throw new ConfigurationException("eos.uplink.heartbeat-interval: 50ms .. 2s");
-        if (silence < 3 * interval)
-            throw new ConfigurationException("eos.uplink.silence: three heartbeat-intervals ..");
+        var interval = s.Duration("heartbeat-interval", TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(2));
+        var silence = s.Duration("silence", 3 * interval, note: "three times heartbeat-interval");
 
         var isolation = Math.Max(Intervals(formation.Duration("isolation")), Intervals(silence));
         return new UplinkSettings(interval, Intervals(silence), isolation);

@@ -9,11 +9,14 @@ public sealed record ViewSettings
 {
     public ViewSettings(TimeSpan offlineAfter, TimeSpan publishInterval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(offlineAfter, TimeSpan.FromSeconds(1));
-        ArgumentOutOfRangeException.ThrowIfLessThan(publishInterval, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(publishInterval, offlineAfter);
-        OfflineAfter = offlineAfter;
-        PublishInterval = publishInterval;
+        OfflineAfter = SettingRange.Check("eos.views.offline-after", offlineAfter, TimeSpan.FromSeconds(1));
+        PublishInterval = SettingRange.Check(
+            "eos.views.publish-interval",
+            publishInterval,
+            TimeSpan.FromMilliseconds(10),
+            offlineAfter,
+            note: "at most offline-after"
+        );
     }
 
     public static ViewSettings From(Settings s) => new(s.Duration("offline-after"), s.Duration("publish-interval"));

@@ -25,10 +25,12 @@ internal sealed record WorkflowSettings(
             s.Text("mail-server"),
             s.Text("mail-sender")
         );
-        ArgumentOutOfRangeException.ThrowIfLessThan(settings.Timeout, TimeSpan.FromSeconds(1), "timeout");
-        ArgumentOutOfRangeException.ThrowIfLessThan(settings.MaxConcurrent, 1, "max-concurrent");
+        SettingRange.Check("eos.workflow.timeout", settings.Timeout, TimeSpan.FromSeconds(1));
+        SettingRange.Check("eos.workflow.max-concurrent", settings.MaxConcurrent, 1);
         return Uri.TryCreate($"smtp://{settings.MailServer}", UriKind.Absolute, out _)
             ? settings
-            : throw new ArgumentException($"mail-server: '{settings.MailServer}' is not a valid HOST or HOST:PORT");
+            : throw new ArgumentException(
+                $"eos.workflow.mail-server must be HOST:PORT, but is '{settings.MailServer}'"
+            );
     }
 }

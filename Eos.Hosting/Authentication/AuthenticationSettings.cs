@@ -22,9 +22,7 @@ public sealed record AuthenticationSettings(
     {
         var order = s.Texts("order");
         if (order.Count == 0 || order.Distinct().Count() < order.Count || order.Except(Known).Any())
-            throw new ConfigurationException(
-                $"eos.root.authentication.order must list one or more of {string.Join(", ", Known)} without duplicates, but is [{string.Join(", ", order)}]"
-            );
+            throw s.Invalid("order", $"one or more of {string.Join(", ", Known)}, each once", string.Join(", ", order));
         return new AuthenticationSettings(order, s.Text("sss-keytab"), s.Text("krb5-keytab"), s.Text("krb5-principal"));
     }
 }

@@ -23,19 +23,18 @@ internal sealed record GridSettings(
 {
     public static GridSettings From(Settings s)
     {
+        var keyTtl = s.Duration("key-ttl");
         var settings = new GridSettings(
             [.. s.Texts("issuers").Select(ReadIssuer)],
             s.Texts("audiences"),
-            s.Duration("key-refresh"),
-            s.Duration("key-ttl"),
+            s.Duration("key-refresh", TimeSpan.FromMinutes(1), keyTtl, "at most key-ttl"),
+            keyTtl,
             s.Text("voms-folder")
         );
         if (settings.Issuers.DistinctBy(issuer => issuer.Url).Count() < settings.Issuers.Count)
             throw new ConfigurationException("eos.grid.issuers contains a duplicate issuer");
         if (settings.Issuers.Count > 0 && settings.Audiences.Count == 0)
             throw new ConfigurationException("eos.grid.audiences must not be empty if eos.grid.issuers is set");
-        if (settings.KeyRefresh < TimeSpan.FromMinutes(1) || settings.KeyLife < settings.KeyRefresh)
-            throw new ConfigurationException($"eos.grid.key-refresh is {settings.KeyRefresh}: 1m .. key-ttl");
         return settings;
     }
 
@@ -45,5 +44,7 @@ internal sealed record GridSettings(
         && parsed is { Scheme: "https", Query: "", Fragment: "" }
         && EosPath.Parse(directory).Path is { IsRoot: false } path
             ? new TokenIssuerSetting(url, $"{path}")
-            : throw new ConfigurationException($"eos.grid.issuers: '{line}' must have the form 'https://HOST/… /eos/DIRECTORY'");
+            : throw new ConfigurationException(
+                $"eos.grid.issuers must have entries like 'https://HOST/… /eos/DIRECTORY', but has '{line}'"
+            );
 }

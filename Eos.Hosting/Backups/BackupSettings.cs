@@ -13,13 +13,15 @@ internal sealed record BackupSettings(string Folder, TimeSpan Interval, int Keep
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static BackupSettings From(Settings s)
     {
-        var settings = new BackupSettings(s.Text("folder"), s.Duration("interval"), s.Int("keep"));
+        var settings = new BackupSettings(
+            s.Text("folder"),
+            s.Duration("interval") == TimeSpan.Zero
+                ? TimeSpan.Zero
+                : s.Duration("interval", TimeSpan.FromSeconds(1), note: "or 0s for no schedule"),
+            s.Int("keep", 1)
+        );
         if (settings.Folder.Length > 0 && !Path.IsPathFullyQualified(settings.Folder))
-            throw new ConfigurationException($"eos.backup.folder is '{settings.Folder}': it must be an absolute path");
-        if (settings.Interval != TimeSpan.Zero && settings.Interval < TimeSpan.FromSeconds(1))
-            throw new ConfigurationException("eos.backup.interval: 0s, or from 1s");
-        if (settings.Keep < 1)
-            throw new ConfigurationException($"eos.backup.keep is {settings.Keep}: from 1");
+            throw s.Invalid("folder", "an absolute path", settings.Folder);
         return settings;
     }
 }

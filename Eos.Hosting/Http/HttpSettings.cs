@@ -101,16 +101,16 @@ public sealed record HttpSettings(
         var isAutomatic = s.Flag("ssl.automatic");
         var settings = new HttpSettings(
             s.Text("bind"),
-            s.Int("mgm-port"),
-            s.Int("fst-port"),
-            (int)s.Bytes("block-size"),
+            s.Port("mgm-port"),
+            s.Port("fst-port"),
+            (int)s.Bytes("block-size", 4 << 10, 4 << 20),
             s.Bytes("verify-first"),
             s.Bytes("min-rate"),
             s.Duration("gateway-timeout"),
-            s.Duration("peer-timeout"),
+            s.Duration("peer-timeout", TimeSpan.FromSeconds(1)),
             s.Duration("commit-timeout"),
-            s.Duration("client-timeout"),
-            s.Duration("burst")
+            s.Duration("client-timeout", TimeSpan.FromSeconds(1)),
+            s.Duration("burst", TimeSpan.FromMilliseconds(1))
         )
         {
             Tls = s.Flag("enable-ssl") || isAutomatic ? tls : null,
@@ -123,29 +123,17 @@ public sealed record HttpSettings(
                     .Select(text =>
                         NetworkText.Parse(text)
                         ?? throw new ConfigurationException(
-                            $"eos.http.trusted-proxies has '{text}': addresses or networks, such as 10.1.0.0/16"
+                            $"eos.http.trusted-proxies must have addresses or networks like 10.1.0.0/16, "
+                                + $"but has '{text}'"
                         )
                     ),
             ],
             PublicUrl = UrlOf(s.Text("public-url")),
             ConsoleNeedsTls = s.Flag("console-needs-tls"),
-            StripePatience = s.Duration("stripe-timeout"),
+            StripePatience = s.Duration("stripe-timeout", TimeSpan.FromMilliseconds(1)),
         };
         if (!IPAddress.TryParse(settings.Bind, out _))
-            throw new ConfigurationException($"eos.http.bind is '{settings.Bind}': an address, such as 0.0.0.0 or ::");
-        if (settings.Burst < TimeSpan.FromMilliseconds(1))
-            throw new ConfigurationException($"eos.http.burst is {settings.Burst}: at least 1 ms");
-        if (settings.StripePatience < TimeSpan.FromMilliseconds(1))
-            throw new ConfigurationException($"eos.http.stripe-timeout is {settings.StripePatience}: at least 1 ms");
-        if (settings.PeerTimeout < TimeSpan.FromSeconds(1))
-            throw new ConfigurationException($"eos.http.peer-timeout is {settings.PeerTimeout}: at least 1 s");
-        if (settings.ClientTimeout < TimeSpan.FromSeconds(1))
-            throw new ConfigurationException($"eos.http.client-timeout is {settings.ClientTimeout}: at least 1 s");
-        if (settings.BlockSize is < 4096 or > 4 << 20)
-            throw new ConfigurationException($"eos.http.block-size is {settings.BlockSize}: 4 KiB .. 4 MiB");
-        foreach (var port in new[] { settings.MgmPort, settings.FstPort })
-            if (port is < 0 or > 65535)
-                throw new ConfigurationException($"eos.http: {port} is no port");
+            throw s.Invalid("bind", "an IP address such as 0.0.0.0 or ::", settings.Bind);
         return settings;
     }
 
@@ -153,5 +141,7 @@ public sealed record HttpSettings(
         text.Length == 0 ? null
         : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/" }
             ? url
-        : throw new ConfigurationException($"eos.http.public-url is '{text}': https://HOST[:PORT], without a path");
+        : throw new ConfigurationException(
+            $"eos.http.public-url must be https://HOST[:PORT] without a path, but is '{text}'"
+        );
 }

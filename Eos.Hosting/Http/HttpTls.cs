@@ -29,23 +29,13 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
     /// <summary>The file of the CAs that are trusted for other servers, in addition to the system's.</summary>
     internal string TrustedForServers => Authorities.Length > 0 ? Authorities : AuthorityPath;
 
-    /// <summary>Reads <c>eos.http.ssl</c>. Throws <see cref="ConfigurationException"/> if it is invalid.</summary>
-    public static HttpTlsSettings From(Settings s)
-    {
-        var settings = new HttpTlsSettings(
-            s.Int("port"),
-            s.Text("certificate.path"),
-            s.Text("certificate.password"),
-            s.Text("authorities")
-        )
+    /// <summary>Reads `eos.http.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    public static HttpTlsSettings From(Settings s) =>
+        new(s.Port("port"), s.Text("certificate.path"), s.Text("certificate.password"), s.Text("authorities"))
         {
             KeyPath = s.Text("certificate.key-path"),
             Names = s.Texts("names"),
         };
-        return settings.Port is < 0 or > 65535
-            ? throw new ConfigurationException($"eos.http.ssl: {settings.Port} is no port")
-            : settings;
-    }
 }
 
 /// <summary>Configures the server certificate and the validation of client certificates.</summary>

@@ -21,13 +21,13 @@ public sealed record SocketSettings(string Path, TimeSpan TicketLife, int MaxCli
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static SocketSettings From(Settings s)
     {
-        var settings = new SocketSettings(s.Text("path"), s.Duration("ticket-ttl"), s.Int("max-clients"));
+        var settings = new SocketSettings(
+            s.Text("path"),
+            s.Duration("ticket-ttl", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
+            s.Int("max-clients", 1)
+        );
         if (settings.Path.Length == 0)
-            throw new ConfigurationException($"eos.socket.path is empty: {Off}, {InData} or a path");
-        if (settings.TicketLife < TimeSpan.FromSeconds(1) || settings.TicketLife > TimeSpan.FromDays(1))
-            throw new ConfigurationException("eos.socket.ticket-ttl: 1s .. 1d");
-        if (settings.MaxClients < 1)
-            throw new ConfigurationException("eos.socket.max-clients: 1 ..");
+            throw s.Invalid("path", $"{Off}, {InData} or a path", settings.Path);
         return settings;
     }
 }

@@ -22,15 +22,13 @@ internal sealed record MachineSettings(
         var settings = new MachineSettings(
             [.. eos.Texts("node.disks")],
             eos.Int("qdb.voters"),
-            eos.Duration("node.token-ttl"),
+            eos.Duration("node.token-ttl", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
             BackupSettings.From(eos.Section("backup"))
         );
         if (settings.Disks.FirstOrDefault(path => !Path.IsPathFullyQualified(path)) is { } relative)
-            throw new ConfigurationException($"eos.node.disks has '{relative}': paths must be absolute");
+            throw new ConfigurationException($"eos.node.disks must have absolute paths, but has '{relative}'");
         if (settings.Voters is < 1 or > 9 || settings.Voters % 2 == 0)
-            throw new ConfigurationException($"eos.qdb.voters is {settings.Voters}: 1, 3, 5, 7 or 9");
-        if (settings.TokenLife < TimeSpan.FromSeconds(1) || settings.TokenLife > TimeSpan.FromDays(1))
-            throw new ConfigurationException("eos.node.token-ttl: 1s .. 24h");
+            throw new ConfigurationException($"eos.qdb.voters must be 1, 3, 5, 7 or 9, but is {settings.Voters}");
         return settings;
     }
 }

@@ -8,6 +8,7 @@ using Eos.Host.Resp;
 using Eos.Host.XRootD;
 using Eos.Instance;
 using Eos.Journal;
+using Eos.Kernel;
 using Eos.Kv;
 using Eos.Logs;
 using Eos.Master;
@@ -127,9 +128,10 @@ internal static class SettingsCheck
         {
             return e.Message;
         }
-        catch (Exception e) when (e is ArgumentException or FormatException or IOException or Kernel.EosException)
+        catch (Exception e) when (e is ArgumentException or FormatException or IOException or EosException)
         {
-            return $"{section}: {e.Message.ReplaceLineEndings(" ")}";
+            var text = ErrorText.Of(e).ReplaceLineEndings(" ");
+            return text.StartsWith("eos.", StringComparison.Ordinal) ? text : $"{section}: {text}";
         }
     }
 }

@@ -38,11 +38,12 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     public TicklessScheduler(Config config, ILoggingAdapter log)
         : base(config, log)
     {
-        var resolution = config.GetTimeSpan("akka.scheduler.tick-duration");
-        if (resolution < TimeSpan.FromMilliseconds(1))
-            throw new ConfigurationException(
-                $"akka.scheduler.tick-duration must be at least 1ms, but is {resolution.TotalMilliseconds}ms"
-            );
+        var scheduler = new Kernel.Settings(config, "akka.scheduler");
+        var resolution = scheduler.InRange(
+            "tick-duration",
+            config.GetTimeSpan("akka.scheduler.tick-duration"),
+            TimeSpan.FromMilliseconds(1)
+        );
 
         _timers = new TimerHeap(resolution);
         _shutdownTimeout = config.GetTimeSpan("akka.scheduler.shutdown-timeout");

@@ -1,4 +1,3 @@
-using Akka.Configuration;
 using Eos.Kernel;
 using Settings = Eos.Kernel.Settings;
 
@@ -12,13 +11,11 @@ internal sealed record TraceSettings(Uri? Endpoint, double Ratio)
     public static TraceSettings From(Settings s)
     {
         var text = s.Text("endpoint");
-        var ratio = s.Real("ratio");
-        if (ratio is not (>= 0 and <= 1))
-            throw new ConfigurationException($"eos.traces.ratio is {ratio}: 0 .. 1");
+        var ratio = s.Real("ratio", 0, 1);
         if (text.Length == 0)
             return new(null, ratio);
         return Uri.TryCreate(text, UriKind.Absolute, out var endpoint) && endpoint.Scheme is "http" or "https"
             ? new(endpoint, ratio)
-            : throw new ConfigurationException($"eos.traces.endpoint must be an http:// or https:// URL, but is '{text}'");
+            : throw s.Invalid("endpoint", "a URL with http:// or https://", text);
     }
 }

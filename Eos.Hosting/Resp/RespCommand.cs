@@ -32,21 +32,11 @@ public sealed record RespLimits(int BulkBytes, int Words, long CommandBytes, int
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static RespLimits From(Settings s)
     {
-        var bulk = s.Bytes("max-bulk");
-        var args = s.Int("max-arguments");
-        var command = s.Bytes("max-command");
-        var inline = s.Bytes("max-inline");
-        var skipped = s.Bytes("max-refused");
-        if (bulk is < 1024 or > 512 << 20)
-            throw new ConfigurationException($"eos.resp.max-bulk is {bulk}: 1 KiB .. 512 MiB");
-        if (args < 16)
-            throw new ConfigurationException($"eos.resp.max-arguments is {args}: at least 16");
-        if (command < bulk)
-            throw new ConfigurationException($"eos.resp.max-command is {command}: at least max-bulk");
-        if (inline is < 1024 or > 16 << 20)
-            throw new ConfigurationException($"eos.resp.max-inline is {inline}: 1 KiB .. 16 MiB");
-        if (skipped < command || skipped > 512 << 20)
-            throw new ConfigurationException($"eos.resp.max-refused is {skipped}: max-command .. 512 MiB");
+        var bulk = s.Bytes("max-bulk", 1 << 10, 512 << 20);
+        var args = s.Int("max-arguments", 16);
+        var command = s.Bytes("max-command", bulk, note: "max-bulk");
+        var inline = s.Bytes("max-inline", 1 << 10, 16 << 20);
+        var skipped = s.Bytes("max-refused", command, 512 << 20, "at least max-command");
         return new RespLimits((int)bulk, args, command, (int)inline, (int)skipped);
     }
 }

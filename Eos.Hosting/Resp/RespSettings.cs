@@ -90,70 +90,43 @@ public sealed record RespSettings(
     {
         var wanted = RespTlsSettings.From(s.Section("ssl"));
         var tls = s.Flag("enable-ssl") ? wanted : null;
-        var settings = new RespSettings(
+        var backlogBytes = s.Bytes("backlog-bytes", 64 << 10);
+        var entryBytes = s.Bytes("entry-bytes", 1 << 10, 2 << 20);
+        var queryBytes = s.Bytes("query-bytes", 2 << 20);
+        var maxReply = s.Bytes("max-reply", Math.Max(16 << 20, queryBytes), 1 << 30, "at least query-bytes");
+        return new RespSettings(
             s.Text("bind"),
-            s.Int("port"),
+            s.Port("port"),
             RespLimits.From(s),
             s.Text("password"),
             s.Text("password-file"),
             s.Flag("require-password-for-localhost"),
             tls,
             s.Flag("open"),
-            s.Int("max-clients"),
-            s.Int("backlog-commands"),
-            s.Bytes("backlog-bytes"),
-            s.Bytes("backlog-total"),
-            s.Int("entry-commands"),
-            s.Bytes("entry-bytes"),
-            s.Bytes("max-transaction"),
-            new ClearBounds((ulong)s.Int("flush-rows"), (ulong)s.Bytes("flush-bytes")),
-            s.Int("query-commands"),
-            s.Bytes("query-bytes"),
-            s.Bytes("max-reply"),
-            s.Int("reads-in-flight"),
-            s.Bytes("push-queue"),
-            s.Bytes("channel-bytes"),
-            s.Duration("write-timeout"),
-            s.Duration("idle-timeout"),
-            s.Duration("check-interval")
+            s.Int("max-clients", 1),
+            s.Int("backlog-commands", 1),
+            backlogBytes,
+            s.Bytes(
+                "backlog-total",
+                2 * Math.Max(backlogBytes, maxReply),
+                note: "twice the larger of backlog-bytes and max-reply"
+            ),
+            s.Int("entry-commands", 1, 100_000),
+            entryBytes,
+            s.Bytes("max-transaction", entryBytes, 3 << 20, "at least entry-bytes"),
+            new ClearBounds((ulong)s.Int("flush-rows", 1, 1_000_000), (ulong)s.Bytes("flush-bytes", 64 << 10, 1 << 30)),
+            s.Int("query-commands", 1, 100_000),
+            queryBytes,
+            maxReply,
+            s.Int("reads-in-flight", 1),
+            s.Bytes("push-queue", 64 << 10),
+            s.Bytes("channel-bytes", 4 << 10),
+            s.Duration("write-timeout", TimeSpan.FromMilliseconds(100)),
+            s.Duration("idle-timeout", TimeSpan.Zero),
+            s.Duration("check-interval", TimeSpan.FromMilliseconds(10))
         )
         {
             HasPortFallback = s.Flag("port-fallback"),
         };
-        Must(settings.Port is >= 0 and <= 65535, $"port is {settings.Port}: 0 .. 65535");
-        Must(settings.MaxClients >= 1, "max-clients: 1 ..");
-        Must(settings.BacklogCommands >= 1, "backlog-commands: 1 ..");
-        Must(settings.BacklogBytes >= 64 << 10, "backlog-bytes: 64 KiB ..");
-        Must(
-            settings.BacklogTotal >= 2 * settings.BacklogBytes && settings.BacklogTotal >= 2 * settings.ReplyMost,
-            "backlog-total: twice backlog-bytes and max-reply .."
-        );
-        Must(settings.EntryCommands is >= 1 and <= 100_000, "entry-commands: 1 .. 100000");
-        Must(settings.EntryBytes is >= 1024 and <= 2 << 20, "entry-bytes: 1 KiB .. 2 MiB");
-        Must(
-            settings.EntryMost >= settings.EntryBytes && settings.EntryMost <= 3 << 20,
-            "max-transaction: entry-bytes .. 3 MiB"
-        );
-        Must(settings.FlushMost.Rows is >= 1 and <= 1_000_000, "flush-rows: 1 .. 1000000");
-        Must(settings.FlushMost.Bytes is >= 64 << 10 and <= 1 << 30, "flush-bytes: 64 KiB .. 1 GiB");
-        Must(settings.QuestionCommands is >= 1 and <= 100_000, "query-commands: 1 .. 100000");
-        Must(settings.QuestionBytes >= 2 << 20, "query-bytes: 2 MiB ..");
-        Must(
-            settings.ReplyMost >= settings.QuestionBytes && settings.ReplyMost is >= 16 << 20 and <= 1 << 30,
-            "max-reply: 16 MiB and query-bytes .. 1 GiB"
-        );
-        Must(settings.ChannelBytes >= 4 << 10, "channel-bytes: 4 KiB ..");
-        Must(settings.ReadsInFlight >= 1, "reads-in-flight: 1 ..");
-        Must(settings.PushQueue >= 64 << 10, "push-queue: 64 KiB ..");
-        Must(settings.WriteTimeout >= TimeSpan.FromMilliseconds(100), "write-timeout: 100ms ..");
-        Must(settings.IdleTimeout >= TimeSpan.Zero, "idle-timeout: 0s ..");
-        Must(settings.CheckInterval >= TimeSpan.FromMilliseconds(10), "check-interval: 10ms ..");
-        return settings;
-    }
-
-    private static void Must(bool holds, string rule)
-    {
-        if (!holds)
-            throw new ConfigurationException($"eos.resp.{rule}");
     }
 }

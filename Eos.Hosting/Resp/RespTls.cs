@@ -17,18 +17,13 @@ namespace Eos.Host.Resp;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespTlsSettings(string CertificatePath, string CertificatePassword, TimeSpan HandshakeTimeout)
 {
-    /// <exception cref="ConfigurationException">A value is out of range.</exception>
-    public static RespTlsSettings From(Settings s)
-    {
-        var settings = new RespTlsSettings(
+    /// <summary>Reads `eos.resp.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    public static RespTlsSettings From(Settings s) =>
+        new(
             s.Text("certificate.path"),
             s.Text("certificate.password"),
-            s.Duration("handshake-timeout")
+            s.Duration("handshake-timeout", TimeSpan.FromMilliseconds(100))
         );
-        if (settings.HandshakeTimeout < TimeSpan.FromMilliseconds(100))
-            throw new ConfigurationException("eos.resp.ssl.handshake-timeout: 100ms ..");
-        return settings;
-    }
 }
 
 /// <summary>Establishes TLS on connections. Only the server presents a certificate; clients use the password.</summary>
@@ -54,7 +49,8 @@ internal sealed class RespTls
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
             throw new ConfigurationException(
-                $"the eos.resp certificate cannot be read from {settings.CertificatePath}: {e.Message}",
+                $"the certificate of eos.resp can't be read from {settings.CertificatePath}: "
+                    + ErrorText.Of(e, settings.CertificatePath),
                 e
             );
         }

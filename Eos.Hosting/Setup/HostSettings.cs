@@ -42,34 +42,23 @@ public sealed record HostSettings(
     {
         var settings = new HostSettings(
             s.Text("host"),
-            s.Int("filesystem"),
-            s.Int("filesystem-step"),
+            s.Int("filesystem", 0, MaxFilesystems),
+            s.Int("filesystem-step", 1, MaxFilesystems),
             s.Text("space"),
-            s.Int("group"),
+            s.Int("group", 0),
             s.Text("geotag"),
-            s.Duration("restart-pause"),
+            s.Duration("restart-pause", TimeSpan.FromMilliseconds(100)),
             s.Duration("port-timeout"),
-            s.Duration("keys-interval")
+            s.Duration("keys-interval", TimeSpan.FromMilliseconds(100))
         )
         {
-            TrimAfter = s.Duration("trim-after"),
+            TrimAfter =
+                s.Duration("trim-after") == TimeSpan.Zero
+                    ? TimeSpan.Zero
+                    : s.Duration("trim-after", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), "or 0s for never"),
         };
         if (settings.Host.Length == 0)
             throw new ConfigurationException("eos.node.host is empty");
-        if (settings.Filesystem is < 0 or > MaxFilesystems)
-            throw new ConfigurationException($"eos.node.filesystem is {settings.Filesystem}: 0 .. {MaxFilesystems}");
-        if (settings.FilesystemStep is < 1 or > MaxFilesystems)
-            throw new ConfigurationException(
-                $"eos.node.filesystem-step is {settings.FilesystemStep}: 1 .. {MaxFilesystems}"
-            );
-        if (settings.Group < 0)
-            throw new ConfigurationException($"eos.node.group is {settings.Group}: 0 ..");
-        if (settings.RestartPause < TimeSpan.FromMilliseconds(100))
-            throw new ConfigurationException("eos.node.restart-pause: 100ms ..");
-        if (settings.KeysInterval < TimeSpan.FromMilliseconds(100))
-            throw new ConfigurationException("eos.node.keys-interval: 100ms ..");
-        if (settings.TrimAfter.TotalSeconds is not (0 or (>= 1 and <= 3600)))
-            throw new ConfigurationException("eos.node.trim-after: 0s, 1s .. 1h");
         return settings;
     }
 
@@ -82,11 +71,12 @@ public sealed record HostSettings(
         var first = FirstOf(node);
         if (count > 1 && first > FilesystemStep)
             throw new ConfigurationException(
-                $"eos.node.filesystem-step is {FilesystemStep}, which is smaller than the id {first} of the node's first filesystem"
+                $"eos.node.filesystem-step must be at least {first} (the id of the node's first filesystem), "
+                    + $"but is {FilesystemStep}"
             );
         if (first + (long)FilesystemStep * (count - 1) > MaxFilesystems)
             throw new ConfigurationException(
-                $"eos.fst.filesystems is {count}, so the filesystem ids would exceed {MaxFilesystems}"
+                $"eos.fst.filesystems is {count}, but the ids of so many filesystems would exceed {MaxFilesystems}"
             );
         return [.. Enumerable.Range(0, count).Select(n => first + (uint)(n * FilesystemStep))];
     }

@@ -15,6 +15,6 @@ internal static class NetworkPreset
         {
             "lan" => Config.Empty,
             Wan => Settings.Embedded("wan.conf"),
-            var other => throw new ConfigurationException($"{Key}: '{other}' is neither lan nor wan"),
+            var other => throw new ConfigurationException($"{Key} must be lan or wan, but is '{other}'"),
         };
 }

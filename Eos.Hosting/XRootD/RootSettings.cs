@@ -46,34 +46,19 @@ public sealed record RootSettings(
     internal DefaultEndPoint PlaceOfFiles(string bind) =>
         new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Default.Value.FstPort);
 
-    /// <summary>Reads <c>eos.root</c>; throws <see cref="ConfigurationException"/> for an invalid value.</summary>
-    public static RootSettings From(Settings s)
-    {
-        var settings = new RootSettings(
-            s.Int("port"),
-            s.Int("fst-port"),
-            s.Int("max-connections"),
-            s.Int("max-files"),
-            s.Duration("idle-timeout"),
-            s.Duration("announce-after"),
+    /// <summary>Reads `eos.root`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    public static RootSettings From(Settings s) =>
+        new(
+            s.Port("port"),
+            s.Port("fst-port"),
+            s.Int("max-connections", 1),
+            s.Int("max-files", 1),
+            s.Duration("idle-timeout", TimeSpan.FromSeconds(1)),
+            s.Duration("announce-after", TimeSpan.FromTicks(1), MaxAnnounceAfter),
             s.Duration("resume-timeout")
         )
         {
             Authentication = AuthenticationSettings.From(s.Section("authentication")),
             Alias = s.Text("alias"),
         };
-        if (settings.Port is < 0 or > 65535)
-            throw new ConfigurationException($"eos.root.port: {settings.Port} is no port");
-        if (settings.FstPort is < 0 or > 65535)
-            throw new ConfigurationException($"eos.root.fst-port: {settings.FstPort} is no port");
-        if (settings.MaxConnections < 1)
-            throw new ConfigurationException($"eos.root.max-connections is {settings.MaxConnections}: 1 ..");
-        if (settings.MaxFiles < 1)
-            throw new ConfigurationException($"eos.root.max-files is {settings.MaxFiles}: 1 ..");
-        if (settings.IdleTimeout < TimeSpan.FromSeconds(1))
-            throw new ConfigurationException($"eos.root.idle-timeout is {settings.IdleTimeout}: 1s ..");
-        if (settings.AnnounceAfter <= TimeSpan.Zero || settings.AnnounceAfter > MaxAnnounceAfter)
-            throw new ConfigurationException($"eos.root.announce-after is {settings.AnnounceAfter}: 1ms .. 50s");
-        return settings;
-    }
 }

@@ -68,7 +68,34 @@ public class SettingsTests
         );
     }
 
-    /// <summary>Returns the keys of the reference configuration, and whether each has a comment above it.</summary>
+    [Fact]
+    public void Values_just_outside_a_documented_range_are_rejected()
+    {
+        const string Bound = @"(\d+)(ms|s|m|h|d| [KMGT]iB)?";
+        var lines = File.ReadAllLines(RepositoryFile.Path("hocon/eos.reference.conf"));
+        var keyLines = Enumerable.Range(0, lines.Length).Where(i => Regex.IsMatch(lines[i], @"^ *[\w-]+ = "));
+        var outside = new List<(string Key, string Value)>();
+        foreach (var (line, (key, _)) in keyLines.Zip(Keys()))
+        {
+            var range = Regex.Match(lines[line - 1], $@"(?:Minimum|Range): {Bound}(?: to {Bound})?\.$").Groups;
+            if (range[1] is { Success: true, Value: not "0" })
+                outside.Add((key, $"{long.Parse(range[1].Value) - 1}{range[2]}"));
+            if (range[3].Success)
+                outside.Add((key, $"{long.Parse(range[3].Value) + 1}{range[4]}"));
+        }
+
+        var accepted = outside.Where(setting =>
+            !SettingsCheck
+                .OfValues(ConfigurationFactory.ParseString($"{setting.Key} = {setting.Value}"), null)
+                .Any(error => error.Contains($"{setting.Key} must be", StringComparison.Ordinal))
+        );
+        Assert.True(outside.Count > 100);
+        Assert.Equal("", string.Join("\n", accepted));
+    }
+
+    /// <summary>
+    /// Keys in the order of the file, by the nesting of its braces; a comment is what stands right above.
+    /// </summary>
     private static List<(string Key, bool HasComment)> Keys()
     {
         var path = new Stack<string>();

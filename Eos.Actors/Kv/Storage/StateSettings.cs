@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Akka.Configuration;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Kv;
@@ -40,50 +39,25 @@ public sealed record StateSettings(
     public static StateSettings From(Settings s)
     {
         var settings = new StateSettings(
-            (int)s.Bytes("page-size"),
-            s.Bytes("cache-size"),
-            s.Bytes("page-cache-size"),
-            s.Bytes("behind-size"),
+            (int)s.Bytes("page-size", 512, 64 << 10),
+            s.Bytes("cache-size", 0, 1L << 40),
+            s.Bytes("page-cache-size", 64 << 10, 1L << 40),
+            s.Bytes("behind-size", 64 << 10, 1L << 40),
             Replay.From(s.Section("replay")),
-            s.Duration("flush-interval"),
+            s.Duration("flush-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(10)),
             KeepPace.From(s.Section("keep")),
-            s.Bytes("checkpoint-after"),
-            s.Duration("retry-interval"),
-            s.Duration("snapshot-hold"),
+            s.Bytes("checkpoint-after", 64 << 10, 1 << 30),
+            s.Duration("retry-interval", TimeSpan.FromMilliseconds(10)),
+            s.Duration("snapshot-hold", TimeSpan.FromMilliseconds(10)),
             s.Duration("lock-wait")
         )
         {
-            ScrubInterval = s.Duration("scrub-interval"),
-            ScrubDelay = s.Duration("scrub-delay"),
+            ScrubInterval = s.Duration("scrub-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(30)),
+            ScrubDelay = s.Duration("scrub-delay", TimeSpan.FromMilliseconds(100)),
         };
-        settings.Check();
-        return settings;
-    }
-
-    private void Check()
-    {
-        Must(PageSize is >= 512 and <= 65536 && int.IsPow2(PageSize), "page-size must be a power of two, 512 .. 65536");
-        Must(CacheBytes is >= 0 and <= 1L << 40, "cache-size must be 0 .. 1 TiB");
-        Must(PageCacheBytes is >= 64 << 10 and <= 1L << 40, "page-cache-size must be 64 KiB .. 1 TiB");
-        Must(BehindBytes is >= 64 << 10 and <= 1L << 40, "behind-size must be 64 KiB .. 1 TiB");
-        Must(
-            FlushInterval >= TimeSpan.FromMilliseconds(1) && FlushInterval <= TimeSpan.FromMinutes(10),
-            "flush-interval must be 1ms .. 10min"
-        );
-        Must(CheckpointAfter is >= 64 << 10 and <= 1 << 30, "checkpoint-after must be 64 KiB .. 1 GiB");
-        Must(RetryInterval >= TimeSpan.FromMilliseconds(10), "retry-interval must be at least 10ms");
-        Must(
-            ScrubInterval >= TimeSpan.FromMilliseconds(100) && ScrubInterval <= TimeSpan.FromDays(30),
-            "scrub-interval must be 100ms .. 30d"
-        );
-        Must(ScrubDelay >= TimeSpan.FromMilliseconds(100), "scrub-delay must be at least 100ms");
-        Must(SnapshotHold >= TimeSpan.FromMilliseconds(10), "snapshot-hold must be at least 10ms");
-    }
-
-    private static void Must(bool holds, string law)
-    {
-        if (!holds)
-            throw new ConfigurationException($"eos.qdb.state: {law}");
+        return int.IsPow2(settings.PageSize)
+            ? settings
+            : throw s.Invalid("page-size", "a power of two", s.Text("page-size"));
     }
 }
 
@@ -95,30 +69,17 @@ public readonly record struct Replay(long Changes, long LogBytes)
 {
     public static Replay operator +(Replay a, Replay b) => new(a.Changes + b.Changes, a.LogBytes + b.LogBytes);
 
-    public static Replay From(Settings s)
-    {
-        var max = new Replay(s.Int("changes"), s.Bytes("log-size"));
-        if (max.Changes < 2)
-            throw new ConfigurationException("eos.qdb.state.replay.changes must be at least 2");
-        if (max.LogBytes < 64 << 10)
-            throw new ConfigurationException("eos.qdb.state.replay.log-size must be at least 64 KiB");
-        return max;
-    }
+    public static Replay From(Settings s) => new(s.Int("changes", 2), s.Bytes("log-size", 64 << 10));
 }
 
 /// <summary>The thresholds for syncing the state file. Whichever is reached first triggers a sync.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KeepPace(ulong Entries, long Bytes, TimeSpan Interval)
 {
-    public static KeepPace From(Settings s)
-    {
-        var pace = new KeepPace((ulong)s.Int("entries"), s.Bytes("bytes"), s.Duration("interval"));
-        if (pace.Entries < 1)
-            throw new ConfigurationException("eos.qdb.state.keep.entries must be at least 1");
-        if (pace.Bytes < 1)
-            throw new ConfigurationException("eos.qdb.state.keep.bytes must be at least 1");
-        if (pace.Interval < TimeSpan.FromMilliseconds(1))
-            throw new ConfigurationException("eos.qdb.state.keep.interval must be at least 1ms");
-        return pace;
-    }
+    public static KeepPace From(Settings s) =>
+        new(
+            s.InRange("entries", (ulong)s.Int("entries"), 1UL),
+            s.Bytes("bytes", 1),
+            s.Duration("interval", TimeSpan.FromMilliseconds(1))
+        );
 }

@@ -9,10 +9,8 @@ public sealed record TotalsSettings
 {
     public TotalsSettings(TimeSpan interval, TimeSpan settleAfter)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(interval, TimeSpan.FromMilliseconds(10));
-        ArgumentOutOfRangeException.ThrowIfLessThan(settleAfter, interval);
-        Interval = interval;
-        SettleAfter = settleAfter;
+        Interval = SettingRange.Check("eos.namespace.totals.interval", interval, TimeSpan.FromMilliseconds(10));
+        SettleAfter = SettingRange.Check("eos.namespace.totals.settle-after", settleAfter, interval, note: "interval");
     }
 
     public static TotalsSettings From(Settings s) => new(s.Duration("interval"), s.Duration("settle-after"));

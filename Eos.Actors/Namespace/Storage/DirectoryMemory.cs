@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
+using Eos.Kernel;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Namespace;
@@ -11,13 +12,13 @@ public sealed record MemorySettings
 {
     public MemorySettings(double share, long least, TimeSpan reportInterval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(share, 0.01);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(share, 0.9);
-        ArgumentOutOfRangeException.ThrowIfLessThan(least, 1 << 20, "min");
-        ArgumentOutOfRangeException.ThrowIfLessThan(reportInterval, TimeSpan.FromMilliseconds(10));
-        Share = share;
-        Least = least;
-        ReportInterval = reportInterval;
+        Share = SettingRange.Check("eos.namespace.memory.share", share, 0.01, 0.9);
+        Least = SettingRange.Check("eos.namespace.memory.min", least, 1 << 20, format: SettingRange.FormatSize);
+        ReportInterval = SettingRange.Check(
+            "eos.namespace.memory.report-interval",
+            reportInterval,
+            TimeSpan.FromMilliseconds(10)
+        );
     }
 
     public static MemorySettings From(Settings s) =>

@@ -19,10 +19,12 @@ internal sealed record AuditSettings(string Mode, IReadOnlyList<string> Suffixes
     public static AuditSettings From(Settings s)
     {
         var settings = new AuditSettings(s.Text("mode"), s.Texts("read-suffixes"), s.Duration("rotation"));
-        ArgumentOutOfRangeException.ThrowIfLessThan(settings.Rotation, TimeSpan.FromSeconds(1), "rotation");
+        SettingRange.Check("eos.audit.rotation", settings.Rotation, TimeSpan.FromSeconds(1));
         return Modes.Contains(settings.Mode)
             ? settings
-            : throw new ArgumentException($"mode: '{settings.Mode}' is not one of {string.Join(", ", Modes)}");
+            : throw new ArgumentException(
+                $"eos.audit.mode must be one of {string.Join(", ", Modes)}, but is '{settings.Mode}'"
+            );
     }
 
     public bool Records(AuditRecord record, string mode) =>

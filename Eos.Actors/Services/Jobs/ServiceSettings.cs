@@ -30,11 +30,7 @@ internal sealed record ServiceSettings(
             Clocks = new ClockLimits(AtLeast("max-clock-error", 5), AtLeast("max-downtime", 2 * 3600)),
         };
 
-        TimeSpan AtLeast(string key, double seconds)
-        {
-            var time = s.Duration(key);
-            ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.FromSeconds(seconds), key);
-            return time;
-        }
+        TimeSpan AtLeast(string key, double seconds) =>
+            SettingRange.Check(s.FullName(key), s.Duration(key), TimeSpan.FromSeconds(seconds));
     }
 }

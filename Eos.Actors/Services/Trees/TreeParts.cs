@@ -140,9 +140,5 @@ internal sealed record FeedSettings(TimeSpan Keep, ulong MaxRows)
 {
     /// <exception cref="Akka.Configuration.ConfigurationException">A value is out of range.</exception>
     public static FeedSettings From(Kernel.Settings s) =>
-        s.Duration("keep") >= TimeSpan.FromSeconds(1) && s.Int("max-rows") > 0
-            ? new(s.Duration("keep"), (ulong)s.Int("max-rows"))
-            : throw new Akka.Configuration.ConfigurationException(
-                "eos.feed: keep is at least 1s, and max-rows at least 1"
-            );
+        new(s.Duration("keep", TimeSpan.FromSeconds(1)), (ulong)s.Int("max-rows", 1));
 }

@@ -21,7 +21,7 @@ internal sealed record OidcSettings(string Issuer, string ClientId, string Clien
             !Uri.TryCreate(settings.Issuer, UriKind.Absolute, out var url)
             || url is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true })
         )
-            throw new ConfigurationException($"eos.oidc.issuer is '{settings.Issuer}': a URL with https");
+            throw s.Invalid("issuer", "a URL with https://", settings.Issuer);
         return settings.ClientId.Length > 0
             ? settings
             : throw new ConfigurationException("eos.oidc.issuer needs eos.oidc.client-id");

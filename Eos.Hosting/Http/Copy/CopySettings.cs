@@ -1,4 +1,3 @@
-using Akka.Configuration;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -12,20 +11,12 @@ internal sealed record CopySettings(int MaxRunning, TimeSpan MarkerInterval, Tim
 {
     public static CopySettings From(Settings s)
     {
-        var settings = new CopySettings(
-            s.Int("max-running"),
-            s.Duration("marker-interval"),
-            s.Duration("timeout"),
+        var timeout = s.Duration("timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
+        return new CopySettings(
+            s.Int("max-running", 0),
+            s.Duration("marker-interval", TimeSpan.FromMilliseconds(10), timeout, "at most timeout"),
+            timeout,
             s.Bytes("min-rate")
         );
-        if (settings.MaxRunning < 0)
-            throw new ConfigurationException($"eos.grid.copy.max-running is {settings.MaxRunning}: 0 ..");
-        if (settings.Timeout < TimeSpan.FromSeconds(1) || settings.Timeout > TimeSpan.FromDays(1))
-            throw new ConfigurationException($"eos.grid.copy.timeout is {settings.Timeout}: 1s .. 1d");
-        if (settings.MarkerInterval < TimeSpan.FromMilliseconds(10) || settings.MarkerInterval > settings.Timeout)
-            throw new ConfigurationException(
-                $"eos.grid.copy.marker-interval is {settings.MarkerInterval}: 10ms .. timeout"
-            );
-        return settings;
     }
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using Akka.Configuration;
 using Eos.Host.Callers;
 using Eos.Kernel;
 
@@ -18,11 +17,6 @@ internal sealed record DavSettings(int Port, int TlsPort, bool IsAtHttpPorts)
 
     public static DavSettings From(Settings s)
     {
-        return new(PortOf("port"), PortOf("ssl-port"), s.Flag("at-http-ports"));
-
-        int PortOf(string key) =>
-            s.Int(key) is >= 0 and <= IPEndPoint.MaxPort and var port
-                ? port
-                : throw new ConfigurationException($"eos.dav.{key}: {s.Int(key)} is no port");
+        return new(s.Port("port"), s.Port("ssl-port"), s.Flag("at-http-ports"));
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using Akka.Configuration;
 using Eos.Api;
 using Eos.Host.Callers;
 using Eos.Kernel;
@@ -25,11 +24,6 @@ internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> 
 
     public static S3Settings From(Settings s)
     {
-        return new(PortOf("port"), PortOf("ssl-port"), [.. s.Texts("domains").OrderByDescending(name => name.Length)]);
-
-        int PortOf(string key) =>
-            s.Int(key) is >= 0 and <= IPEndPoint.MaxPort and var port
-                ? port
-                : throw new ConfigurationException($"eos.s3.{key}: {s.Int(key)} is no port");
+        return new(s.Port("port"), s.Port("ssl-port"), [.. s.Texts("domains").OrderByDescending(name => name.Length)]);
     }
 }

@@ -108,7 +108,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("eos.resp.max-clients = many", "eos.resp.max-clients")]
     [InlineData("eos.http.enable-ssl = maybe", "eos.http.enable-ssl")]
     [InlineData("eos.backup.interval = daily", "eos.backup.interval")]
-    [InlineData("eos.qdb.voters = 4", "eos.qdb.voters is 4")]
+    [InlineData("eos.qdb.voters = 4", "eos.qdb.voters must be 1, 3, 5, 7 or 9, but is 4")]
     public void A_wrong_key_or_value_is_named(string text, string said)
     {
         File.WriteAllText(_folder.Of("eos.conf"), text);

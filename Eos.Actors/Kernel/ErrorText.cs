@@ -1,0 +1,111 @@
+using System.Net.Mail;
+using System.Net.Sockets;
+using System.Net.WebSockets;
+using System.Runtime.InteropServices;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using System.Xml;
+
+namespace Eos.Kernel;
+
+/// <summary>Words the exceptions of .NET for users, in the style of Eos's own errors.</summary>
+internal static class ErrorText
+{
+    /// <summary>.NET reports why it rejected a certificate only as an identifier within the message.</summary>
+    private static readonly (string Marker, string Text)[] CertificateErrors =
+    [
+        ("NameMismatch", "the certificate was issued for another host name"),
+        ("NotTimeValid", "the certificate has expired or is not valid yet"),
+        ("Revoked", "the certificate has been revoked"),
+        ("UntrustedRoot", "the certificate was not issued by a trusted authority"),
+        ("PartialChain", "the certificate was not issued by a trusted authority"),
+        ("ChainErrors", "the certificate was not issued by a trusted authority"),
+        ("ValidationCallback", "the certificate is not trusted: it has changed, has expired or is for another host"),
+    ];
+
+    /// <summary>Returns the reason for a failure. Messages that Eos wrote itself are returned unchanged.</summary>
+    /// <param name="knownPath">A path that the caller's message already names, and that is not repeated.</param>
+    public static string Of(Exception error, string? knownPath = null) =>
+        error switch
+        {
+            SocketException socket => new SocketException((int)socket.SocketErrorCode).Message,
+            _ when !IsFromRuntime(error) => error.Message,
+            AuthenticationException => OfTls(error),
+            HttpRequestException
+            or WebSocketException
+            or SmtpException
+            or AggregateException when error.InnerException is { } cause => Of(cause, knownPath),
+            IOException or CryptographicException when error.InnerException is IOException or SocketException => Of(
+                error.InnerException,
+                knownPath
+            ),
+            _ => OfFile(error, knownPath) ?? OfHttp(error) ?? OfContent(error) ?? error.Message,
+        };
+
+    /// <summary>Eos also throws the exception types of .NET, so the type does not tell who wrote the text.</summary>
+    private static bool IsFromRuntime(Exception error) =>
+        error.GetType().Namespace?.Split('.')[0] != "Eos" && error.Source?.Split('.')[0] is "System" or "Microsoft";
+
+    private static string? OfFile(Exception error, string? knownPath)
+    {
+        var reason = error switch
+        {
+            FileNotFoundException or DirectoryNotFoundException => Errno.NoEntry.Text(),
+            PathTooLongException => Errno.NameTooLong.Text(),
+            UnauthorizedAccessException => Errno.AccessDenied.Text(),
+            IOException { HResult: > 0 and < 4096 } => Marshal.GetPInvokeErrorMessage(error.HResult),
+            _ => null,
+        };
+
+        // .NET exposes the path only as the quoted part of the message.
+        var path = Regex.Match(error.Message, "'(.+)'", RegexOptions.Singleline).Groups[1].Value;
+        var isKnown = knownPath is { Length: > 0 } && path == Path.GetFullPath(knownPath.Replace('\0', ' '));
+        return reason is null || path.Length == 0 || isKnown ? reason : $"{path}: {reason}";
+    }
+
+    private static string OfTls(Exception error)
+    {
+        foreach (var (marker, text) in CertificateErrors)
+            if (error.Message.Contains(marker, StringComparison.Ordinal))
+                return text;
+
+        return error.GetBaseException().Message.Split("SSL routines:") is [_, var openSsl]
+            ? $"the TLS handshake failed: {openSsl.Split(':')[^1]}"
+            : "the TLS handshake failed; the other side may not use TLS on this port";
+    }
+
+    private static string? OfHttp(Exception error) =>
+        error switch
+        {
+            HttpRequestException { StatusCode: { } status } => $"the server answered with HTTP {(int)status}",
+            WebSocketException when Regex.Match(error.Message, @"\d{3}") is { Success: true } status =>
+                $"the server answered with HTTP {status.Value}",
+            HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } or WebSocketException =>
+                "the connection was closed before the response was complete",
+            HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } or HttpIOException =>
+                "the response is not valid HTTP",
+            HttpRequestException => "the HTTP request could not be completed",
+            _ => null,
+        };
+
+    private static string? OfContent(Exception error) =>
+        error switch
+        {
+            CryptographicException => "the certificate or key is damaged, or its password is wrong",
+            JsonException { LineNumber: { } line, BytePositionInLine: { } column } =>
+                $"invalid JSON at line {line + 1}, column {column + 1}",
+            JsonException => "invalid JSON",
+            InvalidOperationException when error.Source!.StartsWith("System.Text.Json", StringComparison.Ordinal) =>
+                "a JSON value has the wrong type or encoding",
+            XmlException { LineNumber: > 0 } xml => $"syntax error at line {xml.LineNumber}, column {xml.LinePosition}",
+            XmlException => "the document is empty, has a DTD or has an unknown encoding",
+            RegexParseException regex =>
+                $"{JsonNamingPolicy.KebabCaseLower.ConvertName($"{regex.Error}").Replace('-', ' ')} "
+                    + $"at position {regex.Offset}",
+            FormatException => "a value has the wrong format",
+            EndOfStreamException => "the data ends too early",
+            _ => null,
+        };
+}
