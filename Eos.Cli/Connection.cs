@@ -88,7 +88,8 @@ internal static class Connection
         {
             throw new EosException(
                 Errno.Invalid,
-                $"X509_USER_CERT and X509_USER_KEY must name a PEM certificate and its unencrypted key: {e.Message}"
+                $"X509_USER_CERT and X509_USER_KEY must name a certificate and its key in PEM, "
+                    + $"without a password: {ErrorText.Of(e)}"
             );
         }
     }

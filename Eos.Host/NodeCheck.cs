@@ -121,7 +121,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
             catch (SocketException e)
             {
                 var why = e.SocketErrorCode == SocketError.AddressAlreadyInUse ? Errno.Busy : Errno.Invalid;
-                Fail("port", why, $"{host}:{port} can't be used ({key}): {e.Message}");
+                Fail("port", why, $"{host}:{port} can't be used ({key}): {ErrorText.Of(e)}");
             }
         }
         listeners.ForEach(listener => listener.Dispose());
@@ -218,7 +218,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         catch (Exception e)
             when (e is EosException or ConfigurationException or IOException or UnauthorizedAccessException)
         {
-            Fail(what, (e as EosException)?.Why ?? Errno.Invalid, e.Message);
+            Fail(what, (e as EosException)?.Why ?? Errno.Invalid, ErrorText.Of(e));
         }
     }
 

@@ -46,7 +46,7 @@ internal static class ServerCommand
         }
         catch (Exception e)
         {
-            return Report(Errno.InputOutput, $"the node could not start: {e.Message}");
+            return Report(Errno.InputOutput, $"the node could not start: {ErrorText.Of(e)}");
         }
     }
 

@@ -102,7 +102,7 @@ internal static class OwnCommands
         }
         catch (Exception e) when (e is EosException or IOException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine($"eos: {e.Message}");
+            Console.Error.WriteLine($"eos: {ErrorText.Of(e)}");
             return (int)((e as EosException)?.Why ?? (e is IOException ? Errno.InputOutput : Errno.AccessDenied));
         }
     }

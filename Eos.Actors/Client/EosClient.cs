@@ -380,7 +380,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
-            throw new EosException(Errno.NoNetwork, "no gateway responded in time");
+            throw new EosException(
+                Errno.NoNetwork,
+                "no gateway answered in time: it is unreachable, or waits for an unresponsive mount that holds the file"
+            );
         }
     }
 }

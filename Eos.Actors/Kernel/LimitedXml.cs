@@ -36,7 +36,7 @@ internal static class LimitedXml
         }
         catch (Exception bad) when (bad is XmlException or ArgumentException)
         {
-            var text = string.Concat(bad.Message.EnumerateRunes().Take(MaxErrorLength));
+            var text = string.Concat(ErrorText.Of(bad).EnumerateRunes().Take(MaxErrorLength));
             throw new EosException(why, $"the XML is not valid: {text}");
         }
     }

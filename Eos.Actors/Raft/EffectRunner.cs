@@ -316,7 +316,7 @@ internal sealed class EffectRunner
         _stateTrouble = state;
         if ((before is null) == (after is null))
             return;
-        _note(after is null ? "the disk works again" : $"disk write failed: {after.Message}");
+        _note(after is null ? "the disk works again" : $"the disk refuses: {ErrorText.Of(after)}");
         Input(after is null ? new DiskWorks(Now) : new DiskFails(Now));
         // Peers may have committed entries that this disk lacks; those are applied only after the disk recovers.
         if (after is not null)

@@ -126,8 +126,7 @@ internal sealed class Credentials
                 throw new RefusedException(refusal, e) { Caller = caller };
             if (e is not AuthenticationException)
                 throw;
-            var what =
-                $"it does not accept this system's certificate, or does not use TLS ({e.InnerException?.Message ?? e.Message})";
+            var what = "it does not accept this system's certificate, or speaks no TLS " + $"({ErrorText.Of(e)})";
             throw new RefusedException(what, e) { Caller = caller };
         }
     }
@@ -166,7 +165,7 @@ internal sealed class Credentials
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new ConfigurationException($"{CertificatePath}: {path} can't be read: {e.Message}", e);
+            throw new ConfigurationException($"{CertificatePath}: {path} can't be read: {ErrorText.Of(e, path)}", e);
         }
 
         var own = all.FirstOrDefault(c => c.HasPrivateKey)

@@ -56,7 +56,7 @@ internal sealed class NodeProbe(Config config)
         }
         catch (Exception e) when (e is SocketException or IOException)
         {
-            return new NodeFinding(place, null, $"{place}: {e.Message}");
+            return new NodeFinding(place, null, $"{place}: {ErrorText.Of(e)}");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -137,7 +137,7 @@ public sealed class TlsTransport : Transport
         catch (Exception e) when (e is SocketException or OperationCanceledException or IOException)
         {
             socket.Dispose();
-            throw new InvalidAssociationException($"{place} can't be reached: {e.Message}", e);
+            throw new InvalidAssociationException($"{place} can't be reached: {ErrorText.Of(e)}", e);
         }
     }
 
@@ -175,7 +175,7 @@ public sealed class TlsTransport : Transport
         catch (SocketException e)
         {
             socket.Dispose();
-            throw new RemoteTransportException($"remoting can't listen at {ip}:{_settings.Port}: {e.Message}", e);
+            throw new RemoteTransportException($"remoting can't listen at {ip}:{_settings.Port}: {ErrorText.Of(e)}", e);
         }
     }
 

@@ -148,7 +148,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            problem = e.Message;
+            problem = ErrorText.Of(e);
         }
         if (problem.Length > 0 && problem != _problem)
             log.Warning("a new key or format can't be stored: {0}", problem);

@@ -64,7 +64,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         }
         catch (Exception lost) when (lost is IOException or SocketException or HttpRequestException or SmtpException)
         {
-            return WorkflowOutcome.Failed(Errno.TryAgain, lost.GetBaseException().Message);
+            return WorkflowOutcome.Failed(Errno.TryAgain, ErrorText.Of(lost));
         }
     }
 

@@ -30,6 +30,6 @@ internal static class Failure
                 IOException { HResult: 17 } => Errno.Exists,
                 _ => Errno.InputOutput,
             },
-            $"{path}: {problem.Message}"
+            $"{path}: {ErrorText.Of(problem, path)}"
         );
 }

@@ -95,10 +95,10 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
             throw failure.InnerException is AuthenticationException untrusted
                 ? new EosException(
                     Errno.AccessDenied,
-                    $"the TLS handshake with {url.Authority} failed; if your link has a ca= part, use the complete link: "
-                        + untrusted.Message
+                    $"TLS with {url.Authority} has failed; if your link has a ca= part, use all of it: "
+                        + ErrorText.Of(untrusted)
                 )
-                : new EosException(Errno.NoNetwork, $"{url.Authority}: {failure.GetBaseException().Message}");
+                : new EosException(Errno.NoNetwork, $"{url.Authority}: {ErrorText.Of(failure)}");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

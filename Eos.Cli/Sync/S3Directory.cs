@@ -245,7 +245,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
                 && !cancel.IsCancellationRequested
             )
         {
-            throw new EosException(Errno.InputOutput, $"{PathOf(name)}: {failure.Message}");
+            throw new EosException(Errno.InputOutput, $"{PathOf(name)}: {ErrorText.Of(failure)}");
         }
     }
 }

@@ -25,7 +25,8 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
     private string Summary =>
         $"{Count(SyncAction.Create)} created, {Count(SyncAction.Replace)} replaced, "
         + $"{Count(SyncAction.Update)} updated, {Count(SyncAction.Remove)} removed, "
-        + $"{Count(SyncAction.None)} unchanged, {_failures} failed; {HumanSize.Format((long)_bytes)} copied";
+        + $"{Count(SyncAction.None)} unchanged, {_failures} failed; "
+        + $"{HumanSize.WithUnit((long)_bytes, isBinary: false)} copied";
 
     public void Note(SyncAction action, string path, ulong bytes)
     {

@@ -104,7 +104,10 @@ internal sealed class ClientAuthorities
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or GeneralSecurityException)
         {
-            throw new ConfigurationException($"the certificates of eos.http can't be read from {_path}: {e.Message}", e);
+            throw new ConfigurationException(
+                $"certificates of eos.http can't be read from {_path}: {ErrorText.Of(e, _path)}",
+                e
+            );
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
+using Eos.Kernel;
 using Org.BouncyCastle.Crypto.Agreement;
 using Org.BouncyCastle.Crypto.Generators;
 using Org.BouncyCastle.Crypto.Parameters;
@@ -75,7 +76,7 @@ internal sealed class GsiExchange
         }
         catch (Exception e) when (e is ArgumentException or FormatException or CryptographicException)
         {
-            throw new CredentialException($"the key exchange failed: {e.Message}");
+            throw new CredentialException($"the key exchange has failed: {ErrorText.Of(e)}");
         }
     }
 

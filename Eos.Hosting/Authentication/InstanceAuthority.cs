@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Eos.Kernel;
 using Eos.Remoting;
 
 namespace Eos.Host.Authentication;
@@ -38,7 +39,7 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new ConfigurationException(
-                $"eos.http.ssl.automatic needs a copy of the first node's {FileName} in {path}: {e.Message}",
+                $"eos.http.ssl.automatic needs a copy of the first node's {FileName} in {path}: {ErrorText.Of(e)}",
                 e
             );
         }

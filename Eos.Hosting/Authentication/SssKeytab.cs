@@ -46,7 +46,7 @@ internal static class SssKeytab
             }
             catch (FormatException wrong)
             {
-                throw new InvalidDataException($"{path}, line {i + 1}: {wrong.Message}");
+                throw new InvalidDataException($"{path}, line {i + 1}: {ErrorText.Of(wrong)}");
             }
         }
         return keys.ToLookup(key => key.Number);

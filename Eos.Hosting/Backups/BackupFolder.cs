@@ -107,7 +107,7 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
         }
         catch (Exception e) when (e is SqliteFailure or StateRefused)
         {
-            throw new IOException($"{file} is damaged: {(e as StateRefused)?.What ?? e.Message}", e);
+            throw new IOException($"{file} is damaged: {(e as StateRefused)?.What ?? ErrorText.Of(e)}", e);
         }
     }
 

@@ -215,8 +215,8 @@ internal sealed class Backups(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            await NoteAsync(kind, note => note with { Trouble = PlainText.OneLine(e.Message) });
-            throw new EosException(e is IOException ? Errno.InputOutput : Errno.AccessDenied, e.Message);
+            await NoteAsync(kind, note => note with { Trouble = PlainText.OneLine(ErrorText.Of(e)) });
+            throw new EosException(e is IOException ? Errno.InputOutput : Errno.AccessDenied, ErrorText.Of(e));
         }
     }
 
@@ -256,7 +256,7 @@ internal sealed class Backups(
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                lines.Add($"error: {PlainText.OneLine(e.Message)}");
+                lines.Add($"error: {PlainText.OneLine(ErrorText.Of(e))}");
             }
         }
         return lines.Count > 0

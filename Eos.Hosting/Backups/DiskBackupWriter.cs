@@ -98,7 +98,7 @@ internal sealed class DiskBackupWriter(
             }
             catch (Exception e) when (e is IOException or AskTimeoutException)
             {
-                failure = new IOException($"{node.Name}: {e.Message}", e);
+                failure = new IOException($"{node.Name}: {ErrorText.Of(e)}", e);
             }
         }
         throw failure;

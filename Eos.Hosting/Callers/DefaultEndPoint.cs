@@ -41,7 +41,7 @@ internal sealed class DefaultEndPoint(IPAddress address, int port, string settin
             )
         {
             var key = e.SocketErrorCode == SocketError.AccessDenied ? setting : BindSetting;
-            throw new EosException(Errno.Invalid, $"the node can't listen at {this} ({key}): {e.Message}");
+            throw new EosException(Errno.Invalid, $"the node can't listen at {this} ({key}): {ErrorText.Of(e)}");
         }
     }
 

@@ -49,7 +49,7 @@ internal static class DiskPaths
         catch (IOException e)
         {
             var why = Enum.IsDefined((Errno)e.HResult) ? (Errno)e.HResult : Errno.InputOutput;
-            throw new EosException(why, $"{folder} can't be written: {e.Message}");
+            throw new EosException(why, $"{folder} can't be written: {ErrorText.Of(e, folder)}");
         }
     }
 

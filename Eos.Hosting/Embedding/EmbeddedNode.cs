@@ -5,6 +5,7 @@ using Akka.Event;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Host;
+using Eos.Kernel;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
 
@@ -117,7 +118,7 @@ public sealed class EmbeddedNode
         }
         catch (Exception e)
         {
-            _gateway.Close($"Eos could not start: {e.Message}");
+            _gateway.Close($"Eos could not start: {ErrorText.Of(e)}");
             await StopOnceAsync();
             throw;
         }
@@ -146,8 +147,8 @@ public sealed class EmbeddedNode
         var shutdown = CoordinatedShutdown.Get(_system);
         if (_running.Exception?.InnerException is not { } failure || shutdown.ShutdownReason is not null)
             return;
-        _system.Log.Error(failure, "Eos cannot run in {0}: {1}", _system.Name, failure.Message);
-        _gateway.Close($"Eos could not start: {failure.Message}");
+        _system.Log.Error(failure, "Eos can not run in {0}: {1}", _system.Name, failure.Message);
+        _gateway.Close($"Eos could not start: {ErrorText.Of(failure)}");
         await shutdown.Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 

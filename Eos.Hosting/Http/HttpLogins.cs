@@ -72,6 +72,12 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
             : KerberosChallenge;
     }
 
+    /// <summary>Returns the text of an error, with a hint if the request's password was ignored.</summary>
+    public static string Explain(HttpRequest request, EosException error) =>
+        error.Message == ClaimRules.NeedsLogin && ValueOf(request, Basic) is not null && LoginOf(request) is null
+            ? $"{error.Message}: WebDAV needs a password from 'eos password new', not the login password"
+            : error.Message;
+
     private static bool IsAnonymous(HttpContext http) =>
         HttpCaller.Read(http) is { Identity.Credentials: Proof.None, Token: "" }
         && LoginOf(http.Request) is null

@@ -44,7 +44,12 @@ internal sealed class NamespaceEndpoint(
         }
         catch (EosException refusal)
         {
-            await RefuseAsync(http, refusal.Why, refusal.Message, StatusOf(refusal, http.Request.Method, isDav));
+            await RefuseAsync(
+                http,
+                refusal.Why,
+                HttpLogins.Explain(http.Request, refusal),
+                StatusOf(refusal, http.Request.Method, isDav)
+            );
         }
         catch (HttpRefusal refusal)
         {
@@ -119,7 +124,12 @@ internal sealed class NamespaceEndpoint(
                 http.Response.Headers.WWWAuthenticate = challenges;
                 return Task.CompletedTask;
             });
-        return RefuseAsync(http, refusal.Why, refusal.Message, StatusCodes.Status401Unauthorized);
+        return RefuseAsync(
+            http,
+            refusal.Why,
+            HttpLogins.Explain(http.Request, refusal),
+            StatusCodes.Status401Unauthorized
+        );
     }
 
     private async Task GetAsync(NamespaceCall call)

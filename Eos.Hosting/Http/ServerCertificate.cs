@@ -15,6 +15,8 @@ namespace Eos.Host.Http;
 /// </summary>
 internal sealed class ServerCertificate
 {
+    private const string EncryptedKey = "ENCRYPTED PRIVATE KEY";
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
     private static int s_reloads;
 
@@ -120,7 +122,7 @@ internal sealed class ServerCertificate
         {
             var setting = Authority is null ? "certificate" : "names";
             throw new ConfigurationException(
-                $"certificates of eos.http can't be read from {path}: {e.Message} (eos.http.ssl.{setting})",
+                $"certificates of eos.http can't be read from {path}: {ErrorText.Of(e, path)} (eos.http.ssl.{setting})",
                 e
             );
         }
@@ -132,12 +134,44 @@ internal sealed class ServerCertificate
         if (!text.Contains("-----BEGIN ", StringComparison.Ordinal))
             return X509CertificateLoader.LoadPkcs12CollectionFromFile(path, password);
         var key = _settings.KeyPath.Length > 0 ? File.ReadAllText(_settings.KeyPath) : text;
-        var all = new X509Certificate2Collection(
-            key.Contains("ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
-                ? X509Certificate2.CreateFromEncryptedPem(text, key, password)
-                : X509Certificate2.CreateFromPem(text, key)
-        );
-        all.ImportFromPem(text);
-        return all;
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPem(text);
+        var own = WithKey(text, key, password) ?? throw new CryptographicException(KeyError(chain, key, password));
+        return [own, .. chain];
+    }
+
+    /// <summary>Returns the first certificate of a PEM text with the key, or null if the key does not fit.</summary>
+    private static X509Certificate2? WithKey(string certificate, string key, string password)
+    {
+        try
+        {
+            return key.Contains(EncryptedKey, StringComparison.Ordinal)
+                ? X509Certificate2.CreateFromEncryptedPem(certificate, key, password)
+                : X509Certificate2.CreateFromPem(certificate, key);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static string KeyError(X509Certificate2Collection chain, string key, string password)
+    {
+        if (chain.Count == 0)
+            return "the file contains no certificate";
+        if (!key.Contains("PRIVATE KEY", StringComparison.Ordinal))
+            return "the private key is missing; append it to the file, or set key-path";
+        if (key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
+            return "the private key is encrypted in an old format; convert it with 'openssl pkcs8 -topk8'";
+
+        foreach (var later in chain.Skip(1))
+        {
+            using var match = WithKey(later.ExportCertificatePem(), key, password);
+            if (match is not null)
+                return "the chain is in the wrong order; the server's certificate must come first";
+        }
+        return key.Contains(EncryptedKey, StringComparison.Ordinal)
+            ? "the private key is encrypted, and the password is wrong or the key is for another certificate"
+            : "the private key does not belong to the certificate";
     }
 }

@@ -229,7 +229,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             catch (Exception wrong)
                 when (wrong is JsonException or BadHttpRequestException or EosException { Why: Errno.FileTooLarge })
             {
-                throw new EosException(Errno.Invalid, $"the request body is not valid: {wrong.Message}");
+                throw new EosException(Errno.Invalid, $"the body is no request: {ErrorText.Of(wrong)}");
             }
         }
     }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Eos.Kernel;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
@@ -54,7 +55,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
         await TakePortAsync();
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var loop = new NodeLoop(Start, RestartPause, e =>
-            report($"the next incarnation could not start, will try again: {e.Message}")
+            report($"the next incarnation could not start, will try again: {ErrorText.Of(e)}")
         );
         var running = loop.Run(ended.Token);
         var first = await Task.WhenAny(running, Failed);

@@ -141,7 +141,7 @@ internal sealed class NodeAdmin
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
         {
             var why = e is UnauthorizedAccessException ? Errno.AccessDenied : Errno.InputOutput;
-            return new Admin.NodeAdminProtocol.Failed(Self.Place, why, e.Message);
+            return new Admin.NodeAdminProtocol.Failed(Self.Place, why, ErrorText.Of(e));
         }
     }
 

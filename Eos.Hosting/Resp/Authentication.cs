@@ -62,7 +62,7 @@ internal sealed class Password
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"the eos.resp password file cannot be read: {e.Message}", e);
+            throw new ConfigurationException($"the password file of eos.resp can't be read: {ErrorText.Of(e)}", e);
         }
     }
 }

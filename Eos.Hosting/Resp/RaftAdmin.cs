@@ -103,7 +103,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return [.. RaftReports.Look(status, 0, 0), new HealthLine(NodeHealth.Red, "DISK", e.Message)];
+            return [.. RaftReports.Look(status, 0, 0), new HealthLine(NodeHealth.Red, "DISK", ErrorText.Of(e))];
         }
     }
 

@@ -1,3 +1,4 @@
+using Eos.Kernel;
 using Eos.Kv;
 
 namespace Eos.Host.Resp;
@@ -107,7 +108,7 @@ internal abstract class SlowTurn<T>(Connection connection) : Turn
         {
             var error = e is OperationCanceledException or TimeoutException
                 ? RespErrors.Unavailable
-                : "ERR " + e.Message;
+                : "ERR " + ErrorText.Of(e);
             _write = output => output.Error(error);
         }
         connection.HoldReplies(Replies);

@@ -62,12 +62,12 @@ public sealed class DataFolder : IDisposable
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new ConfigurationException($"the data folder {path} cannot be used: {e.Message}", e);
+            throw new ConfigurationException($"the data folder {path} can't be used: {ErrorText.Of(e, path)}", e);
         }
         catch (IOException e)
         {
             throw new ConfigurationException(
-                $"the data folder {path} is in use by another process, or cannot be written: {e.Message}",
+                $"the data folder {path} is in use by another process, or can't be written: {ErrorText.Of(e, path)}",
                 e
             );
         }

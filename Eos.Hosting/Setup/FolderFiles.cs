@@ -21,7 +21,7 @@ internal static class FolderFiles
         }
         catch (IOException e)
         {
-            Console.Error.WriteLine($"warning: {e.Message}");
+            Console.Error.WriteLine($"warning: {ErrorText.Of(e)}");
         }
     }
 

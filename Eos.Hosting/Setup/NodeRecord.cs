@@ -58,7 +58,7 @@ internal sealed record NodeRecord
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"{file} cannot be read: {e.Message}", e);
+            throw new ConfigurationException($"{file} can't be read: {ErrorText.Of(e, file)}", e);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
+using Eos.Kernel;
 
 namespace Eos.Host;
 
@@ -68,7 +69,7 @@ internal sealed partial class SettingsFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"the configuration file cannot be read: {e.Message}", e);
+            throw new ConfigurationException($"the configuration file can't be read: {ErrorText.Of(e)}", e);
         }
     }
 

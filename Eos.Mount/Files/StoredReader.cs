@@ -157,7 +157,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             throw new TransferFault(
                 server,
                 limit.IsCancellationRequested ? Errno.TimedOut : Errno.InputOutput,
-                $"the download was interrupted: {broken.Message}"
+                $"the download broke off: {ErrorText.Of(broken)}"
             );
         }
     }

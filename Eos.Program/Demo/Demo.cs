@@ -38,7 +38,7 @@ internal static class Demo
                 Console.Error.WriteLine(
                     string.Join('\n', File.ReadLines(node.Log).TakeLast(5).Prepend($"==> {node.Log}"))
                 );
-            Console.Error.WriteLine($"demo: FAILED: {e.Message}");
+            Console.Error.WriteLine($"demo: FAILED: {ErrorText.Of(e)}");
             return 1;
         }
         finally

@@ -1,3 +1,5 @@
+using Eos.Kernel;
+
 namespace Eos.Program;
 
 /// <summary>Locates the user's local instances when a command does not specify a directory.</summary>
@@ -49,7 +51,9 @@ internal sealed record Home(string Folder, string? Checkout)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine($"eos: cannot record the current instance, so set EOS_DATA={data} for other commands: {e.Message}");
+            Console.Error.WriteLine(
+                $"eos: other commands find this instance by EOS_DATA={data} only: {ErrorText.Of(e)}"
+            );
         }
     }
 }

@@ -133,7 +133,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw options.Invalid($"cannot create directory '{data}': {e.Message}");
+            throw options.Invalid($"cannot make the folder '{data}': {ErrorText.Of(e, data)}");
         }
     }
 }

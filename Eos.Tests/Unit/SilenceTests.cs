@@ -100,6 +100,18 @@ public class SilenceTests
         Assert.Equal((Errno.NotPermitted, "you are banned"), (refusal.Why, refusal.Message));
     }
 
+    [Fact]
+    public async Task A_timeout_names_an_unresponsive_mount_as_a_possible_cause()
+    {
+        await using var link = Link(new DeafTransport(null));
+        await using var client = new EosClient(link, Claim.Nobody, TimeSpan.FromMilliseconds(10));
+
+        var error = await Assert.ThrowsAsync<EosException>(() => client.MakeDirectoryAsync("/a").WaitAsync(Limit));
+
+        Assert.Equal(Errno.NoNetwork, error.Why);
+        Assert.Matches("^no gateway answered in time: .* unresponsive mount", error.Message);
+    }
+
     private static GatewayLink Link(IGatewayTransport transport, TaskCompletionSource<string>? told = null) =>
         new(transport, ClientSettings.From(new Settings(Settings.Reference, "eos.client")))
         {

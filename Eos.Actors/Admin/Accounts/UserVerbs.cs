@@ -78,14 +78,25 @@ internal static class UserVerbs
             )
             : null;
 
+    /// <summary>Returns why a new user can't have the uid, or null if it is valid.</summary>
+    /// <param name="option">The value of `--uid`, or null if the uid is that of the name.</param>
+    internal static string? ValidateUid(string name, uint? uid, string? option)
+    {
+        if (uid is > LastReservedUid and < 1 << 30 || (uid is null && option is null))
+            return null;
+        return option is null
+            ? $"'{name}' is the name of a system account (uid {uid}); choose another name"
+            : $"--uid must be between {LastReservedUid + 1} and {(1 << 30) - 1}, but is '{PlainText.OneLine(option)}'";
+    }
+
     private static AdminVerdict Add(AdminFacts f)
     {
         var name = f.Word(0);
         var uid = f.Has("uid") ? f.Users.Uid(f.Option("uid")) : f.Users.Uid(name);
         if ((ValidateName(name) ?? ValidateEmail(f, name)) is { } invalid)
             return invalid;
-        if (uid <= LastReservedUid || uid >= 1 << 30 || (uid is null && f.Has("uid")))
-            return Refuse(Errno.Invalid, $"a user's uid must be between {LastReservedUid + 1} and {(1 << 30) - 1}");
+        if (ValidateUid(name, uid, f.Has("uid") ? f.Option("uid") : null) is { } error)
+            return Refuse(Errno.Invalid, error);
         if (uid is { } given && (f.Users.Uid(name) ?? given) != given)
             return Refuse(Errno.Exists, $"{name} already has uid {f.Users.Uid(name)}");
 

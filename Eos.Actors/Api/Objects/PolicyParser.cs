@@ -42,7 +42,7 @@ internal static class PolicyParser
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw Malformed($"the text is not a valid JSON policy: {error.Message}");
+            throw Malformed($"it is no JSON of a policy: {ErrorText.Of(error)}");
         }
     }
 

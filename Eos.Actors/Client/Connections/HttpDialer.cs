@@ -127,7 +127,7 @@ internal sealed class HttpDialer : IDisposable
         if (cause?.InnerException is AuthenticationException untrusted)
             return new Refusal(
                 Errno.AccessDenied,
-                $"the TLS handshake failed (set SSL_CERT_FILE or SSL_CERT_DIR to trust other certificate authorities): {untrusted.Message}"
+                $"TLS has failed; SSL_CERT_FILE or SSL_CERT_DIR names further authorities: {ErrorText.Of(untrusted)}"
             );
 
         // A server checks the client certificate after the handshake, and rejects it by closing the connection.

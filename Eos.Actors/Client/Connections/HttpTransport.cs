@@ -109,7 +109,7 @@ internal sealed class HttpTransport(
         }
         catch (Exception e) when (e is WebSocketException or IOException or InvalidDataException)
         {
-            problem = new IOException($"{node.Authority}: {e.GetBaseException().Message}");
+            problem = new IOException($"{node.Authority}: {ErrorText.Of(e)}");
         }
 
         if (!_pass.Task.IsCompletedSuccessfully)

@@ -228,8 +228,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         new(
             place.Place.Fs,
             Errno.Communication,
-            $"filesystem {place.Place.Fs} ({place.Place.Host}:{place.Place.Port}): "
-                + $"{failure.InnerException?.Message ?? failure.Message}",
+            $"filesystem {place.Place.Fs} ({place.Place.Host}:{place.Place.Port}): " + ErrorText.Of(failure),
             failure
         );
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Eos.Api;
 using Eos.Gateway;
+using Eos.Kernel;
 
 namespace Eos.Client;
 
@@ -100,7 +101,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         }
         catch (Exception e) when (e is SocketException or InvalidDataException or ArgumentException)
         {
-            _problem = $"{path}: {(File.Exists(path) ? e.Message : "there is no such socket")}";
+            _problem = $"{path}: {(File.Exists(path) ? ErrorText.Of(e) : "there is no such socket")}";
         }
         lock (_sending)
             _connected = null;

@@ -25,7 +25,7 @@ internal sealed class ResponseBody(Redirect from, HttpResponseMessage response, 
         }
         catch (Exception broken) when (broken is IOException or HttpRequestException)
         {
-            throw Fault(Errno.InputOutput, $"the transfer was interrupted: {broken.Message}");
+            throw Fault(Errno.InputOutput, $"the transfer broke off: {ErrorText.Of(broken)}");
         }
         catch (OperationCanceledException)
         {

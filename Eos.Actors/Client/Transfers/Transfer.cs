@@ -135,7 +135,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         {
             if (sourceFailure() is { } failure)
                 throw failure;
-            var why = broken.InnerException?.Message ?? broken.Message;
+            var why = ErrorText.Of(broken);
             throw new TransferFault(Server(redirect), Errno.Communication, $"{request.RequestUri!.Authority}: {why}");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)

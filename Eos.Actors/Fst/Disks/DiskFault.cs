@@ -26,18 +26,22 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
             DiskFault fault => fault,
             FileNotFoundException or DirectoryNotFoundException => new DiskFault(
                 Errno.NoEntry,
-                failure.Message,
+                ErrorText.Of(failure),
                 failure
             ),
-            UnauthorizedAccessException => new DiskFault(Errno.AccessDenied, failure.Message, failure),
-            PathTooLongException => new DiskFault(Errno.NameTooLong, failure.Message, failure),
+            UnauthorizedAccessException => new DiskFault(Errno.AccessDenied, ErrorText.Of(failure), failure),
+            PathTooLongException => new DiskFault(Errno.NameTooLong, ErrorText.Of(failure), failure),
             IOException { HResult: SystemHasNoHandles or ProcessHasNoHandles } => new DiskFault(
                 Errno.TryAgain,
                 "the server has too many open files",
                 failure
             ),
-            IOException { HResult: > 0 and < 4096 } => new DiskFault((Errno)failure.HResult, failure.Message, failure),
-            _ => new DiskFault(Errno.InputOutput, failure.Message, failure),
+            IOException { HResult: > 0 and < 4096 } => new DiskFault(
+                (Errno)failure.HResult,
+                ErrorText.Of(failure),
+                failure
+            ),
+            _ => new DiskFault(Errno.InputOutput, ErrorText.Of(failure), failure),
         };
 
     /// <summary>Checks whether the exception is an I/O error.</summary>

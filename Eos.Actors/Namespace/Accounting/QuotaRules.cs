@@ -97,7 +97,12 @@ public static class QuotaRules
             var limit = s.Quota.Limits[subject];
             var usage = Without(s.Quota.UsageOf(subject, s.Totals.Own, s.Totals.Below.Usage), q.Share);
             if (Exceeded(subject, limit, usage, q) is { } what)
-                return new QuotaSaid(q.Directory, q.Op, $"{what} quota of {NameOf(subject)} exceeded", null);
+                return new QuotaSaid(
+                    q.Directory,
+                    q.Op,
+                    $"{what} quota of {NameOf(subject)} exceeded; delete files, or ask an administrator for more",
+                    null
+                );
             if (limit.Volume > 0)
                 left = Math.Min(left ?? ulong.MaxValue, limit.Volume - usage.Physical - usage.BookedBytes);
         }
@@ -164,7 +169,7 @@ public static class QuotaRules
     }
 
     private static string NameOf(QuotaSubject subject) =>
-        subject == QuotaSubject.Project ? "the project" : subject.ToString();
+        subject == QuotaSubject.Project ? "this directory tree" : subject.ToString();
 
     private static Decision NoNode(ICommand c) => c.Refuse(Errno.Invalid, "not a quota node");
 

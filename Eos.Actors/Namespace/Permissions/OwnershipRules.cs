@@ -160,14 +160,20 @@ public static class OwnershipRules
                 (directory.SetIds & SetIds.Group) != 0 && directory.IsPosix() ? directory.Owner.Gid : caller.Gid
             );
 
-    /// <summary>Allows owners to share an entry only if they could make it public through its mode.</summary>
-    internal static Refusal? MayShare(Caller caller, DirectoryRecord directory, FileRecord? file) =>
-        caller.Uid == (file?.Owner ?? directory.Owner).Uid
-        && caller.Token is null
-        && !AttributeRules.Effective(caller, directory).ContainsKey(MaskKey)
-        && (file is null || PosixRules.Counts(directory, file))
-            ? MayChangeMode(caller, directory, file)
-            : No($"only the owner can share an entry, and not where {MaskKey} is set; a file also needs POSIX permissions");
+    /// <summary>An owner may share what he could open to everybody by its mode.</summary>
+    internal static Refusal? MayShare(Caller caller, DirectoryRecord directory, FileRecord? file)
+    {
+        var owner = (file?.Owner ?? directory.Owner).Uid;
+        if (caller.Uid != owner)
+            return No($"only the owner (uid {owner}) can share or unshare it");
+        if (caller.Token is not null)
+            return No("a token does not allow sharing or unsharing; log in as the owner");
+        if (AttributeRules.Effective(caller, directory).ContainsKey(MaskKey))
+            return No($"the directory has {MaskKey}, so only an administrator can share or unshare it");
+        if (file is not null && !PosixRules.Counts(directory, file))
+            return No("the file has no POSIX permissions of its own; share or unshare its directory instead");
+        return MayChangeMode(caller, directory, file);
+    }
 
     /// <summary>Checks whether the caller may see <c>sys.*</c> attributes, by being allowed to change some.</summary>
     public static bool SeesSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file = null) =>

@@ -61,7 +61,7 @@ public sealed class FindRules
         }
         catch (Exception bad) when (bad is ArgumentException or NotSupportedException)
         {
-            return (null, new Refusal(Errno.Invalid, $"'{query.Name}' is not a valid regular expression: {bad.Message}"));
+            return (null, new Refusal(Errno.Invalid, $"'{query.Name}' is no regular expression: {ErrorText.Of(bad)}"));
         }
     }
 

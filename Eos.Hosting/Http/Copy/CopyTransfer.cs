@@ -84,7 +84,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         }
         catch (IOException broken)
         {
-            throw remote.Fails(broken.Message);
+            throw remote.Fails(ErrorText.Of(broken));
         }
         RequireSame(expected, [.. sums.Finish().Values], "the received data");
         progress.Stores();

@@ -122,8 +122,8 @@ internal sealed class RemoteServer : IDisposable
             throw failure.GetBaseException() switch
             {
                 EosException own => own,
-                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("the response is not valid HTTP"),
-                var cause => Fails(cause.Message),
+                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("it does not speak HTTP"),
+                _ => Fails(ErrorText.Of(failure)),
             };
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)

@@ -86,7 +86,7 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         }
         catch (Exception failure) when (failure is EosException or HttpRefusal && call.Response.HasStarted)
         {
-            await SayAsync(call, $"failure: {failure.Message.ReplaceLineEndings(" ")}\n");
+            await SayAsync(call, $"failure: {ErrorText.Of(failure).ReplaceLineEndings(" ")}\n");
         }
     }
 

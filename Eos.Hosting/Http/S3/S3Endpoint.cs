@@ -52,7 +52,9 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
             S3Error error => error,
             EosException refusal => S3Error.From(refusal),
             BadHttpRequestException { StatusCode: 408 } => new(400, "RequestTimeout", "the client sends too slowly"),
-            BadHttpRequestException or ConnectionResetException => S3Error.Incomplete(failure.Message),
+            BadHttpRequestException or ConnectionResetException => S3Error.Incomplete(
+                "the request is malformed or ended early"
+            ),
             _ => null,
         };
 

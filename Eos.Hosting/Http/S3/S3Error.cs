@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -56,6 +58,9 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
                 _ => (500, "InternalError"),
             },
         };
-        return new(status, code, $"{refusal.Message} (errc={(int)refusal.Why})");
+
+        // The temporary name of an upload means nothing to the client.
+        var text = Regex.Replace(refusal.Message, $@"{Regex.Escape(ObjectNames.Unpublished)}\w+", "(upload)");
+        return new(status, code, $"{text} (errc={(int)refusal.Why})");
     }
 }

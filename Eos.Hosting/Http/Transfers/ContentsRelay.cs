@@ -76,7 +76,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
                 failed = failed.AddRange(to.Locations.Take(1));
                 mayRetry =
                     body is not { HasBegun: true } && !http.Response.HasStarted && failed.Length is not (0 or MaxTries);
-                throw new EosException(Errno.TryAgain, $"the transfer via {to.Host}:{to.Port} failed: {broken.Message}");
+                throw new EosException(Errno.TryAgain, $"the transfer by {to.Host}:{to.Port}: {ErrorText.Of(broken)}");
             }
         }
     }

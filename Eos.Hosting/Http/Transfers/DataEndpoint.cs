@@ -172,7 +172,10 @@ internal sealed class DataEndpoint(
                 Errno.TimedOut,
                 "the client sends too slowly"
             ),
-            BadHttpRequestException bad => new TransferRefusal(Errno.Invalid, bad.Message),
+            BadHttpRequestException => new TransferRefusal(
+                Errno.Invalid,
+                "the request body is malformed, incomplete or too slow"
+            ),
             ConnectionResetException or ConnectionAbortedException => ClientIsGone,
             OperationCanceledException when http.RequestAborted.IsCancellationRequested => ClientIsGone,
             _ => TransferRefusal.FromFailure(failure),

@@ -81,7 +81,7 @@ internal sealed class CopyOrder(SourceUrl source, RootSession client)
         catch (Exception e)
             when (e is SocketException or IOException or InvalidDataException or AuthenticationException)
         {
-            return Refuse(Errno.Communication, e.Message);
+            return Refuse(Errno.Communication, ErrorText.Of(e));
         }
 
         TransferRefusal Refuse(Errno why, string text) => new(why, $"the source at {url.Server}: {text}");

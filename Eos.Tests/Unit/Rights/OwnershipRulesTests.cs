@@ -112,6 +112,15 @@ public class OwnershipRulesTests
     }
 
     [Fact]
+    public void Denied_sharing_gives_only_the_reason_that_applies()
+    {
+        Assert.Null(OwnershipRules.MayShare(Owner, Self, null));
+        Assert.Equal("only the owner (uid 5) can share or unshare it", OwnershipRules.MayShare(Ann, Self, null)!.Text);
+        Set("sys.mask", "770");
+        Assert.StartsWith("the directory has sys.mask", OwnershipRules.MayShare(Owner, Self, null)!.Text);
+    }
+
+    [Fact]
     public void The_privileged_and_those_with_c_change_owners()
     {
         Assert.Equal(Errno.NotPermitted, Chown(Owner, 7));

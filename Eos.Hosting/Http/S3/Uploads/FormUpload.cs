@@ -103,7 +103,7 @@ internal static class FormUpload
         }
         catch (Exception bad) when (bad is IOException or InvalidDataException)
         {
-            throw Malformed(bad.Message);
+            throw Malformed(ErrorText.Of(bad));
         }
 
         throw S3Error.Argument("the form has no file");
@@ -193,7 +193,7 @@ internal static class FormUpload
             }
             catch (Exception bad) when (bad is IOException or InvalidDataException)
             {
-                throw Malformed(bad.Message);
+                throw Malformed(ErrorText.Of(bad));
             }
         }
     }
