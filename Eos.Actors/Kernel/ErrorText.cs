@@ -41,6 +41,7 @@ internal static class ErrorText
                 error.InnerException,
                 knownPath
             ),
+            IOException when error.Source == "System.Net.Security" => "the TLS connection was closed or broken",
             _ => OfFile(error, knownPath) ?? OfHttp(error) ?? OfContent(error) ?? error.Message,
         };
 
