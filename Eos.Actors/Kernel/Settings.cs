@@ -61,7 +61,7 @@ public sealed class Settings
     public long Bytes(string key) =>
         Read(key, "a size such as 64 KiB or 1 GiB", p => _config.GetByteSize(p) ?? throw new FormatException());
 
-    /// <summary>Permission bits, written in octal.</summary>
+    /// <summary>Reads permission bits in octal.</summary>
     public int Octal(string key) =>
         Read(key, "an octal number such as 0644", p => Convert.ToInt32(_config.GetString(p), 8));
 

@@ -95,7 +95,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
             throw failure.InnerException is AuthenticationException untrusted
                 ? new EosException(
                     Errno.AccessDenied,
-                    $"TLS with {url.Authority} has failed; if your link has a ca= part, use all of it: "
+                    $"the TLS handshake with {url.Authority} failed; if your link has a ca= part, use the complete link: "
                         + ErrorText.Of(untrusted)
                 )
                 : new EosException(Errno.NoNetwork, $"{url.Authority}: {ErrorText.Of(failure)}");

@@ -147,7 +147,7 @@ public sealed class EmbeddedNode
         var shutdown = CoordinatedShutdown.Get(_system);
         if (_running.Exception?.InnerException is not { } failure || shutdown.ShutdownReason is not null)
             return;
-        _system.Log.Error(failure, "Eos can not run in {0}: {1}", _system.Name, failure.Message);
+        _system.Log.Error(failure, "Eos cannot run in {0}: {1}", _system.Name, failure.Message);
         _gateway.Close($"Eos could not start: {ErrorText.Of(failure)}");
         await shutdown.Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
     }

@@ -29,7 +29,7 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
     /// <summary>The file of the CAs that are trusted for other servers, in addition to the system's.</summary>
     internal string TrustedForServers => Authorities.Length > 0 ? Authorities : AuthorityPath;
 
-    /// <summary>Reads `eos.http.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <summary>Reads <c>eos.http.ssl</c>. Throws <see cref="ConfigurationException"/> if it is invalid.</summary>
     public static HttpTlsSettings From(Settings s) =>
         new(s.Port("port"), s.Text("certificate.path"), s.Text("certificate.password"), s.Text("authorities"))
         {

@@ -17,7 +17,7 @@ namespace Eos.Host.Resp;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RespTlsSettings(string CertificatePath, string CertificatePassword, TimeSpan HandshakeTimeout)
 {
-    /// <summary>Reads `eos.resp.ssl`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static RespTlsSettings From(Settings s) =>
         new(
             s.Text("certificate.path"),

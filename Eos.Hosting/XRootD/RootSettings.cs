@@ -46,7 +46,7 @@ public sealed record RootSettings(
     internal DefaultEndPoint PlaceOfFiles(string bind) =>
         new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Default.Value.FstPort);
 
-    /// <summary>Reads `eos.root`; <see cref="ConfigurationException"/> for a value out of range.</summary>
+    /// <summary>Reads <c>eos.root</c>; throws <see cref="ConfigurationException"/> for an invalid value.</summary>
     public static RootSettings From(Settings s) =>
         new(
             s.Port("port"),

@@ -98,9 +98,7 @@ public class SettingsTests
         );
     }
 
-    /// <summary>
-    /// Keys in the order of the file, by the nesting of its braces; a comment is what stands right above.
-    /// </summary>
+    /// <summary>Returns the keys of the reference configuration, and whether each has a comment above it.</summary>
     private static List<(string Key, bool HasComment)> Keys()
     {
         var path = new Stack<string>();

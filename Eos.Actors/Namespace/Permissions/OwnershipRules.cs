@@ -160,7 +160,7 @@ public static class OwnershipRules
                 (directory.SetIds & SetIds.Group) != 0 && directory.IsPosix() ? directory.Owner.Gid : caller.Gid
             );
 
-    /// <summary>An owner may share what he could open to everybody by its mode.</summary>
+    /// <summary>Allows owners to share an entry only if they could make it public through its mode.</summary>
     internal static Refusal? MayShare(Caller caller, DirectoryRecord directory, FileRecord? file)
     {
         var owner = (file?.Owner ?? directory.Owner).Uid;

@@ -67,7 +67,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
         {
             status = status with
             {
-                Error = failure is OperationCanceledException ? "a webhook does not answer" : ErrorText.Of(failure),
+                Error = failure is OperationCanceledException ? "a webhook does not respond" : ErrorText.Of(failure),
                 FailingSince = status.FailingSince > 0 ? status.FailingSince : parts.Now.Seconds,
             };
         }

@@ -236,7 +236,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             catch (PeerFault failure)
             {
                 last = new EosException(Errno.InputOutput, ErrorText.Of(failure));
-                hasDamagedSource |= failure.Why != Errno.NoEntry; // damage behind the first bytes ends the connection
+                hasDamagedSource |= failure.Why != Errno.NoEntry; // Damage after the first bytes breaks the connection.
             }
         }
 

@@ -122,7 +122,7 @@ internal sealed class RemoteServer : IDisposable
             throw failure.GetBaseException() switch
             {
                 EosException own => own,
-                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("it does not speak HTTP"),
+                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("the response is not valid HTTP"),
                 _ => Fails(ErrorText.Of(failure)),
             };
         }
